@@ -18,6 +18,7 @@ COPY --from=build /opt/quorate /opt/quorate
 RUN /opt/quorate/libexec/train-aot || { cat /opt/quorate/training.log; echo "The image has no AOT cache."; }
 # The other half of the container's memory is for RocksDB, network buffers and the JVM itself.
 ENV QUORATE_HEAP=50% PGHOST=127.0.0.1 PGPORT=5433 PGUSER=quorate
+ENV PATH=/opt/quorate/bin:$PATH
 USER 10001:10001
 VOLUME /var/lib/quorate
 EXPOSE 5433 7433 8433

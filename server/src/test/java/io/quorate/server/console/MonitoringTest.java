@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.common.metrics.MetricHelp;
 import io.quorate.pgwire.ClientTls.Plaintext;
 import io.quorate.server.net.http.HttpListener;
 import java.io.ByteArrayOutputStream;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -247,6 +249,34 @@ final class MonitoringTest {
         assertThat(Files.readAllLines(released.resolve("metrics-0.3.0.txt")))
                 .filteredOn(metric -> !served.contains("# TYPE " + metric))
                 .isEmpty();
+    }
+
+    @Test
+    void theRoutesAndMetricsOfTheDeploymentExamplesAreServed() throws IOException {
+        List<String> routes = inExample("kubernetes/quorate.yaml", "path: ([/\\w]+)");
+        assertThat(routes).contains("/metrics");
+        for (String route : routes) {
+            assertThat(cluster.get(route).status()).as(route).isEqualTo(200);
+        }
+        List<String> served =
+                cluster.get("/metrics")
+                        .body()
+                        .lines()
+                        .map(line -> line.split("[ {]", 2)[0])
+                        .toList();
+        // Some appear only with an option, or with their first event.
+        assertThat(inExample("grafana/quorate.json", "\\b((?:quorate|jvm|process)_\\w+)"))
+                .isNotEmpty()
+                .filteredOn(name -> !served.contains(name) && MetricHelp.of(name) == null)
+                .isEmpty();
+    }
+
+    private static List<String> inExample(String file, String pattern) throws IOException {
+        return Pattern.compile(pattern)
+                .matcher(Files.readString(Path.of("../examples", file)))
+                .results()
+                .map(match -> match.group(1))
+                .toList();
     }
 
     @Test

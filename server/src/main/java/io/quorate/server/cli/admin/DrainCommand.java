@@ -1,22 +1,29 @@
 package io.quorate.server.cli.admin;
 
+import io.quorate.common.env.NodeId;
 import io.quorate.server.status.ClusterStatus;
 import io.quorate.sql.internal.DrainWire;
+import io.quorate.sql.internal.ProcessIds;
 import java.io.PrintWriter;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /// `quorate drain`: begins a drain and watches it. The node does the work, so the command may be interrupted and run again.
 @Command(
@@ -33,8 +40,12 @@ public final class DrainCommand implements Callable<Integer> {
 
     @Mixin private ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(paramLabel = "N", description = "the node's number, as `quorate status` shows it")
-    private int node;
+    @Parameters(
+            paramLabel = "N",
+            description =
+                    "the node's number, as `quorate status` shows it, or `self` for the node that --url reaches",
+            converter = NodeNumber.class)
+    private OptionalInt named = OptionalInt.empty();
 
     @Option(
             names = "--delay",
@@ -63,18 +74,34 @@ public final class DrainCommand implements Callable<Integer> {
     @Option(names = "--cancel", description = "let a draining or drained node serve again")
     private boolean cancel;
 
+    private int node;
     private String shown = "";
+
+    /// Empty for `self`.
+    static final class NodeNumber implements ITypeConverter<OptionalInt> {
+        @Override
+        public OptionalInt convert(String text) {
+            if (!text.matches("self|[-+]?\\d{1,9}")) {
+                throw new TypeConversionException("'" + text + "' is neither a number nor self");
+            }
+            return text.equals("self")
+                    ? OptionalInt.empty()
+                    : OptionalInt.of(Integer.parseInt(text));
+        }
+    }
 
     @Override
     public Integer call() throws SQLException {
-        if (node < 1) {
-            throw new IllegalStateException("a node's number is 1 or more, not " + node);
+        if (named.isPresent() && named.getAsInt() < 1) {
+            throw new IllegalStateException(
+                    "a node's number is 1 or more, not " + named.getAsInt());
         }
         if (delaySeconds < 0 || connectionSeconds < 0 || transactionSeconds < 0) {
             throw new IllegalStateException("--delay and the timeouts are 0 or more seconds");
         }
         try (Connection connection = cluster.connect();
                 Statement statement = connection.createStatement()) {
+            node = named.isPresent() ? named.getAsInt() : gatewayOf(connection);
             if (cancel) {
                 statement.execute("ALTER NODE " + node + " RESUME");
                 show("node " + node + " serves clients");
@@ -122,6 +149,26 @@ public final class DrainCommand implements Callable<Integer> {
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
+    }
+
+    private static int gatewayOf(Connection connection) throws SQLException {
+        int processId;
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT pg_backend_pid()")) {
+            row.next();
+            processId = row.getInt(1);
+        }
+        List<Integer> matching =
+                ClusterOptions.nodes(connection).stream()
+                        .filter(each -> !"removed".equals(each.get("state")))
+                        .map(each -> Integer.valueOf(Objects.requireNonNull(each.get("node"))))
+                        .filter(number -> ProcessIds.isOn(new NodeId(number), processId))
+                        .toList();
+        if (matching.size() != 1) {
+            throw new IllegalStateException(
+                    "cannot tell which node --url reaches; give its number");
+        }
+        return matching.getFirst();
     }
 
     /// Shows the progress.

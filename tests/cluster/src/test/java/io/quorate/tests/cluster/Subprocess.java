@@ -12,7 +12,7 @@ public final class Subprocess implements AutoCloseable {
     private final Path log = Files.createTempFile("quorate-subprocess", ".log");
     private final Process process;
 
-    Subprocess(ProcessBuilder builder) throws IOException {
+    public Subprocess(ProcessBuilder builder) throws IOException {
         process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
 
@@ -27,20 +27,20 @@ public final class Subprocess implements AutoCloseable {
         return run(0, new ProcessBuilder(command));
     }
 
-    String awaitExit(int status) {
+    public String awaitExit(int status) {
         Await.until("the process exits", () -> !process.isAlive());
         assertThat(process.exitValue()).as(this::output).isEqualTo(status);
         return output();
     }
 
-    String awaitOutput(String text) {
+    public String awaitOutput(String text) {
         Await.until(text, () -> output().contains(text) || !process.isAlive());
         assertThat(output()).contains(text);
         return output();
     }
 
     /// Sends SIGTERM to the process itself, as a service manager does, and waits for its exit.
-    void terminate() {
+    public void terminate() {
         process.destroy();
         Await.until("the process exits", () -> !process.isAlive());
     }

@@ -46,7 +46,14 @@ final class TarballIT {
     @Test
     void shipsTheExamplesThatTheManualLinks() {
         for (String file :
-                List.of("junit/pom.xml", "prometheus/alerts.yml", "spring-boot/README.md")) {
+                List.of(
+                        "junit/pom.xml",
+                        "prometheus/alerts.yml",
+                        "spring-boot/README.md",
+                        "systemd/quorate.service",
+                        "systemd/quorate.env",
+                        "kubernetes/quorate.yaml",
+                        "grafana/quorate.json")) {
             assertThat(installation.home.resolve("examples").resolve(file)).isNotEmptyFile();
         }
     }
@@ -87,6 +94,7 @@ final class TarballIT {
             Sql.execute(url, "INSERT INTO t VALUES (42)");
             assertThat(Sql.longs(url, "SELECT id FROM t")).containsExactly(42L);
             server.terminate();
+            server.awaitExit(0);
             assertThatThrownBy(() -> Sql.longs(url, "SELECT 1")).isInstanceOf(SQLException.class);
         }
         Path data = installation.workingDirectory.resolve("quorate-data");
@@ -105,6 +113,15 @@ final class TarballIT {
         assertThat(flags("64m", "")).contains("-XX:MaxHeapSize=" + (64 << 20));
         assertThat(flags("50%", "-XX:MaxRAM=1g")).contains("-XX:MaxHeapSize=" + (512 << 20));
         assertThat(flags("", "-Xmx384m")).contains("-XX:MaxHeapSize=" + (384 << 20));
+    }
+
+    @Test
+    void onlyServersAllocateTheirHeapAtStart() throws IOException {
+        String[] allocated = {"-XX:+AlwaysPreTouch", "-XX:InitialHeapSize=" + (64 << 20)};
+        assertThat(flags("node", "64m", "-XX:MaxRAM=1g")).contains(allocated);
+        assertThat(flags("drain", "64m", "-XX:MaxRAM=1g"))
+                .contains("-XX:MaxHeapSize=" + (64 << 20))
+                .doesNotContain(allocated);
     }
 
     @Test
@@ -140,12 +157,16 @@ final class TarballIT {
     }
 
     private static String flags(String heap, String options) throws IOException {
+        return flags("start", heap, options);
+    }
+
+    private static String flags(String command, String heap, String options) throws IOException {
         Map<String, String> environment =
                 Map.of(
                         "QUORATE_HEAP",
                         heap,
                         "QUORATE_JAVA_OPTS",
                         options + " -XX:+PrintCommandLineFlags --version");
-        return Subprocess.run(0, installation.quorate(environment));
+        return Subprocess.run(0, installation.quorate(environment, command));
     }
 }

@@ -93,7 +93,7 @@ final class DrainTest {
             Rows.execute(open, "INSERT INTO note VALUES (2)", "COMMIT");
             assertEnds(open);
         }
-        assertThat(quorate(2, "drain", "2").output()).contains("node 2 is drained");
+        assertThat(quorate(2, "drain", "self").output()).contains("node 2 is drained");
         assertLeadsNothing(2);
         try (Connection observer = connect(1)) {
             assertThat(Rows.query(observer, "SELECT count(*) FROM note")).containsExactly("2");
