@@ -390,7 +390,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     public RegionReply execute(RegionCall call, long timeoutNanos) {
         RegionRequest request = call.request();
         if (closed) {
-            return new RegionError.ServerBusy("the store is closing");
+            // A caller would wait for a busy store, but asks the other replicas after this.
+            return new RegionError.NotLeader(null);
         }
         RegionReplica replica = replicas.get(request.header().region());
         if (replica == null) {

@@ -7,6 +7,7 @@ import io.quorate.common.event.Events;
 import io.quorate.pgwire.PgServer;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.internal.NodeHealth.State;
+import io.quorate.sql.QuorateSql;
 import io.quorate.sql.internal.DrainWire;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes a node out of service before a stop: first readiness, then clients, then leadership. Nothing of it is stored, so
+/// Takes a node out of service before a stop: first readiness, then clients, then leadership and sequences. Nothing of it is stored, so
 /// a restarted node serves again.
 final class Drain {
     private static final Logger log = LoggerFactory.getLogger(Drain.class);
@@ -28,6 +29,7 @@ final class Drain {
 
     private final Env env;
     private final RaftStore raft;
+    private final QuorateSql sql;
     private final Supplier<@Nullable PgServer> clients;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile State state = State.LIVE;
@@ -39,9 +41,10 @@ final class Drain {
     private record Run(Promise<Boolean> cancelled, Task task) {}
 
     /// @param clients null while the node does not listen
-    Drain(Env env, RaftStore raft, Supplier<@Nullable PgServer> clients) {
+    Drain(Env env, RaftStore raft, QuorateSql sql, Supplier<@Nullable PgServer> clients) {
         this.env = env;
         this.raft = raft;
+        this.sql = sql;
         this.clients = clients;
         env.metrics().gauge("quorate_server_draining", () -> isOn() ? 1 : 0);
     }
@@ -72,6 +75,7 @@ final class Drain {
                 run = new Run(cancelled, task);
             } else if (isOn()) {
                 raft.resume();
+                sql.resume();
                 server.admitClients();
                 state = State.LIVE;
                 note("serves again: the drain was cancelled");
@@ -121,6 +125,8 @@ final class Drain {
             raft.resign(RESIGN_NANOS);
         }
         if (!cancelled.isDone()) {
+            // Last, because statements are forwarded to leaders and may claim sequences there.
+            sql.resign(RESIGN_NANOS);
             note("is drained");
             state = State.DRAINED;
         }

@@ -66,6 +66,7 @@ public final class QuorateNode implements AutoCloseable {
     private static final String ENGINE_DIRECTORY = "kv";
     private static final String TEMPORARY_DIRECTORY = "temporary";
     private static final long RESIGN_NANOS = 5_000_000_000L;
+    private static final long RELEASE_NANOS = 1_000_000_000L;
 
     /// A removed node serves this much longer, so that a client that watches the decommission there sees it end.
     private static final long LINGER_NANOS = 3_000_000_000L;
@@ -203,7 +204,7 @@ public final class QuorateNode implements AutoCloseable {
                         // Also where nodes share them: one of those leads most regions.
                         Runtime.getRuntime().availableProcessors(),
                         limits);
-        drain = new Drain(env, raft, pgServer::get);
+        drain = new Drain(env, raft, sql, pgServer::get);
         env.network().serve(DrainWire.SERVICE, (_, request) -> drain.take(request));
         raft.reportServing(this::serving);
         raft.reportHost(this::host);
@@ -385,6 +386,7 @@ public final class QuorateNode implements AutoCloseable {
     public void resign() {
         endClients();
         raft.resign(RESIGN_NANOS);
+        sql.resign(RELEASE_NANOS);
     }
 
     private void checkMembership(ClusterMap map) {

@@ -90,7 +90,21 @@ public final class TrainingRun {
             scrape(cluster.nodes().getFirst());
             runLoad(ports, rounds);
             runApplication(ports, Math.ceilDiv(rounds, LOAD_ROUNDS_PER_APPLICATION_ROUND));
+            handOver(cluster.nodes());
         }
+    }
+
+    /// Loads the classes of a change of leaders, for which all clients would wait in a node's first drain or failover.
+    private void handOver(List<QuorateNode> nodes) throws InterruptedException, ExecutionException {
+        QuorateNode leader =
+                nodes.stream()
+                        .filter(node -> node.monitor().whyNotPrimary() == null)
+                        .findFirst()
+                        .orElse(nodes.getFirst());
+        leader.resign();
+        runLoad(
+                nodes.stream().filter(node -> !node.equals(leader)).map(QuorateNode::port).toList(),
+                PROTOCOLS.size());
     }
 
     /// Loads the classes of HTTP and of the metrics page, for which a node's first scrape would wait.
@@ -113,7 +127,7 @@ public final class TrainingRun {
         AtomicInteger roundsLeft = new AtomicInteger(rounds);
         List<Callable<Integer>> clients = new ArrayList<>();
         for (Protocol protocol : PROTOCOLS) {
-            int port = ports.get(clients.size() % NODES);
+            int port = ports.get(clients.size() % ports.size());
             clients.add(() -> runClient(port, protocol, "load.sql", roundsLeft));
         }
         int completed = 0;

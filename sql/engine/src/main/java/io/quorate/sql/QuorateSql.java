@@ -64,6 +64,7 @@ import io.quorate.sql.feed.slot.SlotPositions;
 import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.internal.LoginLog;
+import io.quorate.sql.internal.ProcessIds;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.lock.SessionLocks;
@@ -684,7 +685,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
     private int freeProcessId() {
         int processId;
         do {
-            processId = ClusterSessions.processId(env.node(), sessionsOpened.incrementAndGet());
+            processId = ProcessIds.of(env.node(), sessionsOpened.incrementAndGet());
         } while (sessions.containsKey(processId));
         return processId;
     }
@@ -730,5 +731,15 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
         services.sequences().stop();
         schemas.stop();
         services.locks().stop();
+    }
+
+    /// Before a stop: lets other nodes take this node's sequences over at once.
+    public void resign(long timeoutNanos) {
+        services.sequences().resign(timeoutNanos);
+    }
+
+    /// Undoes [#resign].
+    public void resume() {
+        services.sequences().resume();
     }
 }

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,6 +32,7 @@ public final class Sequences {
     private final CounterStore store;
     private final Map<Long, Slot> slots = new ConcurrentSkipListMap<>();
     private volatile boolean stopped;
+    private volatile boolean hasResigned;
 
     /// What this node knows of one sequence.
     private static final class Slot {
@@ -55,6 +57,31 @@ public final class Sequences {
 
     public void stop() {
         stopped = true;
+    }
+
+    /// Gives up the sequences owned here, so that their next owners neither wait for a lease nor skip values. Without a majority
+    /// that cannot succeed, so the wait is bounded.
+    ///
+    /// A statement that is forwarded by an outdated route may still draw here. Until [#resume] it releases the sequence at once.
+    public void resign(long timeoutNanos) {
+        hasResigned = true;
+        Promise<Boolean> released = new Promise<>();
+        env.tasks()
+                .start(
+                        "release-all-sequences",
+                        () -> {
+                            for (long oid : List.copyOf(slots.keySet())) {
+                                if (!stopped) {
+                                    evict(oid);
+                                }
+                            }
+                            released.complete(true);
+                        });
+        released.await(env, timeoutNanos);
+    }
+
+    public void resume() {
+        hasResigned = false;
     }
 
     /// Every value drawn on this node so far was logged by this timestamp. A transaction that stores one must commit later,
@@ -195,6 +222,8 @@ public final class Sequences {
         ValueRange values = peeks ? allocator.last() : allocator.draw(progression, count);
         if (values == null) {
             slot.allocator = null;
+        } else if (hasResigned) {
+            release(slot);
         }
         return values;
     }

@@ -8,17 +8,13 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.internal.ProcessIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
 /// The sessions of all nodes. The number of a session tells its node.
 public final class ClusterSessions {
-    private static final int SESSIONS_PER_NODE = 1 << 20;
-
-    /// So many node ids fit into a positive process id; higher ones wrap around.
-    private static final int NODE_SLOTS = 1 << 11;
-
     private static final long CALL_NANOS = 1_000_000_000L;
 
     private final Env env;
@@ -72,14 +68,6 @@ public final class ClusterSessions {
                 ClusterFeature.REPLICATION_STATISTICS.isActive(env) ? walSenders : null);
     }
 
-    /// The number of a node's session.
-    ///
-    /// @param count how many the node had before
-    public static int processId(NodeId node, int count) {
-        return node.value() % NODE_SLOTS * SESSIONS_PER_NODE
-                + Math.floorMod(count, SESSIONS_PER_NODE);
-    }
-
     /// Of all nodes that answer.
     public List<SessionActivity> all() {
         List<SessionActivity> all = new ArrayList<>();
@@ -111,9 +99,8 @@ public final class ClusterSessions {
     }
 
     private boolean tell(int processId, SessionWire.Request request) {
-        int number = processId / SESSIONS_PER_NODE;
         for (NodeId node : nodes.get()) {
-            if (node.value() % NODE_SLOTS == number) {
+            if (ProcessIds.isOn(node, processId)) {
                 return switch (ask(node, request)) {
                     case CallResult.Answered<SessionWire.Reply>(SessionWire.Reply reply) ->
                             reply.isFound();

@@ -79,6 +79,15 @@ class SequencesTest {
     }
 
     @Test
+    void aResignedNodeKeepsNoSequence() {
+        a.run("CREATE SEQUENCE s; CREATE SEQUENCE late; " + NEXT);
+        cluster.world.run(cluster.machine(1).env(), () -> cluster.engine(1).resign(1_000_000_000L));
+        assertThat(a.query("SELECT nextval('late'), nextval('late')")).isEqualTo("1|2");
+        cluster.machine(1).kill();
+        assertThat(b.query(NEXT + ", nextval('late')")).isEqualTo("2|3");
+    }
+
+    @Test
     void aDropDoesNotConflictWithTheOwner() {
         a.run("CREATE SEQUENCE s; " + NEXT);
         b.run("BEGIN; SAVEPOINT p; DROP SEQUENCE s; ROLLBACK TO p; COMMIT");
