@@ -132,13 +132,7 @@ public final class RaftStore implements Closeable {
         this.unknown = new UnknownGroups(env, (long) config.electionTicks() * config.tickMillis());
         boolean first = log.isNew();
         this.livenessLoop =
-                new LivenessLoop(
-                        env,
-                        config.supportTimes(),
-                        nextLife(),
-                        first,
-                        this::supportChanged,
-                        this::probe);
+                new LivenessLoop(env, config.supportTimes(), nextLife(), first, new ProbedStore());
         this.around =
                 new Replica.Surroundings(
                         env,
@@ -660,13 +654,41 @@ public final class RaftStore implements Closeable {
         return (log.beginLife() << LIFE_CHANCE_BITS) + env.random().nextInt(1 << LIFE_CHANCE_BITS);
     }
 
-    private void supportChanged() {
-        threads.loops().forEach(loop -> loop.post(new LoopEvent.SupportChanged()));
-    }
+    private final class ProbedStore implements LivenessLoop.Store {
+        @Override
+        public void supportChanged() {
+            threads.loops().forEach(loop -> loop.post(new LoopEvent.SupportChanged()));
+        }
 
-    /// Sends a probe through every thread that groups need.
-    private void probe(Consumer<String> whenThrough) {
-        threads.probe(config.supportTimes().givenNanos(), whenThrough);
+        @Override
+        public void probeLoops(Consumer<String> whenThrough) {
+            threads.probeLoops(whenThrough);
+        }
+
+        @Override
+        public void probeAll(Runnable whenThrough) {
+            threads.probe(config.supportTimes().givenNanos(), _ -> whenThrough.run());
+        }
+
+        @Override
+        public boolean isLoading() {
+            return writer.isLoading();
+        }
+
+        @Override
+        public boolean hasProbeAdvanced() {
+            return writer.isWorkingTowardsProbe();
+        }
+
+        @Override
+        public boolean leadsAnyGroup() {
+            return replicas.values().stream().anyMatch(each -> each.handle().status().leading());
+        }
+
+        @Override
+        public boolean isRemoved(NodeId node) {
+            return cluster.get().isRemoved(node);
+        }
     }
 
     private void forget(Replica replica) {
@@ -692,7 +714,7 @@ public final class RaftStore implements Closeable {
 
         @Override
         public boolean isUp(NodeId node) {
-            return livenessLoop.liveness().received(node.value()) != 0;
+            return livenessLoop.liveness().answers(node.value());
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Parallel;
 import io.quorate.common.env.Priority;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
@@ -402,7 +403,12 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
             long tryNanos = Math.min(timeoutNanos, TRY_NANOS);
             return local != null && isHere(target)
                     ? new CallResult.Answered<>(local.executeAll(calls, tryNanos))
-                    : env.network().call(target, RegionServices.BATCH, calls, tryNanos);
+                    : env.network()
+                            .call(
+                                    target,
+                                    RegionServices.BATCH,
+                                    calls,
+                                    Slack.shortenIfSilent(env, target, tryNanos));
         }
 
         private static CallResult<RegionReply> partOf(
@@ -592,7 +598,12 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
                     toSend instanceof RegionRequest.PessimisticLock lock
                             ? Math.max(0, lock.waitMillis()) * NANOS_PER_MILLI
                             : WriteCost.of(toSend).extraNanos();
-            return env.network().call(target, RegionServices.REGION, call, tryNanos + waitNanos);
+            return env.network()
+                    .call(
+                            target,
+                            RegionServices.REGION,
+                            call,
+                            Slack.shortenIfSilent(env, target, tryNanos) + waitNanos);
         }
 
         /// A replica could not help, another one may: at once, unless all were asked since the last pause.

@@ -39,6 +39,7 @@ public final class SimNetwork {
     private final Map<Link, LinkQueues> queues = new TreeMap<>();
     private LinkQuality quality = LinkQuality.GOOD;
     private long bytesPerSecond;
+    private boolean resetsConnections;
 
     private record Link(NodeId from, NodeId to) implements Comparable<Link> {
         @Override
@@ -73,6 +74,11 @@ public final class SimNetwork {
     public void delay(NodeId one, NodeId other, Duration eachWay) {
         quality(one, other, LinkQuality.delayed(eachWay));
         quality(other, one, LinkQuality.delayed(eachWay));
+    }
+
+    /// From now on callers always learn that a process is gone, as when its host stays up. Otherwise some get no answer.
+    public void resetConnectionsOfDeadProcesses() {
+        resetsConnections = true;
     }
 
     /// Limits each direction of every link from now on; 0, the default, is no limit.
@@ -112,7 +118,7 @@ public final class SimNetwork {
     void disconnect(SimPort port) {
         ports.remove(port.node());
         for (PendingCall<?> call : port.unanswered()) {
-            if (random.chance(REFUSED_PROBABILITY)) {
+            if ((resetsConnections || random.chance(REFUSED_PROBABILITY))) {
                 later(
                         port.node(),
                         call.caller().node(),
@@ -188,7 +194,7 @@ public final class SimNetwork {
         }
         SimPort port = ports.get(to);
         if (port == null) {
-            if (random.chance(REFUSED_PROBABILITY)) {
+            if ((resetsConnections || random.chance(REFUSED_PROBABILITY))) {
                 later(to, from, () -> call.notSent(to + " is down"));
             } else {
                 scheduler.after(

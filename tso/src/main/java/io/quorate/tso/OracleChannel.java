@@ -7,6 +7,7 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.oracle.LeaderTerm;
@@ -30,7 +31,7 @@ final class OracleChannel {
 
     private static final long PATIENCE_NANOS = 10_000 * NANOS_PER_MILLI;
     private static final long BACKOFF_FIRST_NANOS = 5 * NANOS_PER_MILLI;
-    private static final long BACKOFF_MAX_NANOS = 200 * NANOS_PER_MILLI;
+    private static final long BACKOFF_MAX_NANOS = 50 * NANOS_PER_MILLI;
 
     private final Env env;
     private final OracleReplica replica;
@@ -50,9 +51,9 @@ final class OracleChannel {
         this.nodes = nodes;
     }
 
-    /// Never a NotLeader or TryAgain. Throws CANNOT_CONNECT_NOW after ten seconds without a leader.
+    /// Never a NotLeader or TryAgain. Throws CANNOT_CONNECT_NOW after ten seconds without a leader, plus [Slack].
     TsoReply ask(TsoRequest request) {
-        long deadline = env.clock().nanos() + PATIENCE_NANOS;
+        long beganNanos = env.clock().nanos();
         long backoffNanos = BACKOFF_FIRST_NANOS;
         @Nullable NodeId hint = null;
         for (int attempt = 0; true; attempt++) {
@@ -74,7 +75,7 @@ final class OracleChannel {
                 }
             }
             Cancellation.check();
-            if (env.clock().nanos() >= deadline) {
+            if (env.clock().nanos() - beganNanos >= Slack.stretch(env, PATIENCE_NANOS)) {
                 throw new QuorateException(
                                 ErrorCode.CANNOT_CONNECT_NOW,
                                 "the timestamp oracle cannot be reached from node " + env.node())
@@ -96,8 +97,13 @@ final class OracleChannel {
             }
         }
         CallResult<TsoReply> result =
-                Priority.SYSTEM.call(
-                        () -> env.network().call(target, service, request, CALL_NANOS));
+                Priority.SYSTEM.call(() ->
+                        env.network()
+                                .call(
+                                        target,
+                                        service,
+                                        request,
+                                        Slack.shortenIfSilent(env, target, CALL_NANOS)));
         return switch (result) {
             case CallResult.Answered<TsoReply>(TsoReply reply) -> reply;
             case CallResult.NotSent<TsoReply>(String why) -> new TsoReply.TryAgain(why);

@@ -4,7 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Promise;
+import io.quorate.common.env.Slack;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReadResult;
@@ -26,10 +26,7 @@ import io.quorate.tso.rpc.TsoRequest;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Answers requests to the oracle where this node leads its group.
 ///
@@ -37,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /// majority's confirmation, one for all requests that came before it began. That makes an answer *fresh*: greater than all handed
 /// out before the request. That it is *unique* rests on the replicated limit alone.
 final class OracleLeader {
-    private static final Logger log = LoggerFactory.getLogger(OracleLeader.class);
+
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /// How long one request may take here before the client is told to ask again.
@@ -55,25 +52,18 @@ final class OracleLeader {
     private final Env env;
     private final OracleReplica replica;
     private final NodeDirectory directory;
-    private final PeerClocks clocks;
     private final WallTimeWait wallTime;
     private final SharedRounds<Boolean> confirmations;
     private final LongAdder timestampsCounter;
     private final AgedTimestamp graceEnd = new AgedTimestamp(ClusterMeta.LEASE_GRACE_NANOS);
     private final ReservedIds reservedIds = new ReservedIds();
-    private final ReentrantLock lock = new ReentrantLock();
-
-    /// The raising of the limit that is under way. Guarded by `lock`.
-    private Promise<Boolean> raising = Promise.completed(true);
-
-    /// Whether the log last said that the oracle's time is not the wall time. Guarded by `lock`.
-    private boolean isSkewLogged;
+    private final LimitRaiser limit;
 
     OracleLeader(Env env, OracleReplica replica, NodeDirectory directory, PeerClocks clocks) {
-        this.clocks = clocks;
         this.directory = directory;
         this.env = env;
         this.replica = replica;
+        this.limit = new LimitRaiser(env, replica, clocks);
         this.wallTime = new WallTimeWait(env, replica.term(), clocks);
         this.confirmations = new SharedRounds<>(env, CALLERS_MAX, _ -> confirmNow());
         this.timestampsCounter = env.metrics().counter("quorate_tso_timestamps_total");
@@ -103,7 +93,10 @@ final class OracleLeader {
                                 new MetaCommand.GrantLease(
                                         node,
                                         version,
-                                        Timestamp.of(first.millis() + LEASE_MILLIS, 0)))
+                                        Timestamp.of(
+                                                first.millis()
+                                                        + Slack.stretchMillis(env, LEASE_MILLIS),
+                                                0)))
                         : now;
             }
             case TsoRequest.RaiseMinimumSchemaVersion(long version) -> {
@@ -166,22 +159,22 @@ final class OracleLeader {
         if (!wallTime.await()) {
             return new TsoReply.TryAgain("the other nodes' clocks are not known yet");
         }
-        long deadline = env.clock().nanos() + PATIENCE_NANOS;
+        long deadline = env.clock().nanos() + Slack.stretch(env, PATIENCE_NANOS);
         while (true) {
-            switch (replica.term().allocate(count)) {
+            switch (replica.term().allocate(count, limit.slackMillis())) {
                 case Allocation.NotLeading() -> {
                     return notLeader();
                 }
                 case Allocation.Granted(long granted, Timestamp first, long wantedLimitMillis) -> {
                     if (wantedLimitMillis > 0) {
-                        raiseLimit(granted, wantedLimitMillis);
+                        limit.raise(granted, wantedLimitMillis);
                     }
                     timestampsCounter.add(count);
                     return new TsoReply.Timestamps(first, count);
                 }
                 case Allocation.NeedsLimit(long needing, long wantedLimitMillis) -> {
                     Boolean raised =
-                            raiseLimit(needing, wantedLimitMillis)
+                            limit.raise(needing, wantedLimitMillis)
                                     .await(env, deadline - env.clock().nanos());
                     if (raised == null || !raised) {
                         return new TsoReply.TryAgain("the timestamp limit could not be raised");
@@ -202,60 +195,9 @@ final class OracleLeader {
     }
 
     private boolean confirmNow() {
-        ReadResult confirmed = replica.group().readIndex().await(env, PATIENCE_NANOS);
+        ReadResult confirmed =
+                replica.group().readIndex().await(env, Slack.stretch(env, PATIENCE_NANOS));
         return confirmed instanceof ReadResult.Ready;
-    }
-
-    /// Starts to raise the limit unless that is under way. True once a limit of this term holds.
-    private Promise<Boolean> raiseLimit(long inTerm, long limitMillis) {
-        Promise<Boolean> mine = new Promise<>();
-        ClockHistory.Sample sample = replica.term().sample();
-        if (sample == null) {
-            return Promise.completed(false);
-        }
-        lock.lock();
-        try {
-            if (!raising.isDone()) {
-                return raising;
-            }
-            raising = mine;
-            logSkew(sample);
-        } finally {
-            lock.unlock();
-        }
-        MetaCommand command =
-                clocks.isActive()
-                        ? new MetaCommand.RaiseLimitAt(limitMillis, sample)
-                        : new MetaCommand.RaiseLimit(limitMillis);
-        replica.group()
-                .propose(inTerm, Codecs.encode(MetaCommand.CODEC, command))
-                .whenDone(result -> mine.complete(limitRaised(inTerm, result)));
-        return mine;
-    }
-
-    private void logSkew(ClockHistory.Sample sample) {
-        if (sample.isSkewed() && !isSkewLogged) {
-            log.warn(
-                    "the oracle's time is not known to match the wall time, so reads and restores as of"
-                            + " these times are refused offset_ms={} clocks_disagree={}",
-                    sample.offsetMillis(),
-                    sample.isDisputed());
-        } else if (!sample.isSkewed() && isSkewLogged) {
-            log.warn("the oracle's time matches the wall time again");
-        }
-        isSkewLogged = sample.isSkewed();
-    }
-
-    private boolean limitRaised(long inTerm, ProposeResult result) {
-        if (result instanceof ProposeResult.Applied applied) {
-            Check.that(
-                    applied.result() instanceof MetaResult.LimitRaised,
-                    "raising the limit is answered by the limit");
-            replica.term()
-                    .limitRaised(inTerm, ((MetaResult.LimitRaised) applied.result()).limitMillis());
-            return true;
-        }
-        return false;
     }
 
     /// Replicates a command and gives its result.
@@ -270,7 +212,7 @@ final class OracleLeader {
         ProposeResult proposed =
                 replica.group()
                         .propose(leading, Codecs.encode(MetaCommand.CODEC, command))
-                        .await(env, PATIENCE_NANOS);
+                        .await(env, Slack.stretch(env, PATIENCE_NANOS));
         return switch (proposed) {
             case null -> new TsoReply.TryAgain("no majority answered in time");
             case ProposeResult.NotLeader(NodeId leader) -> new TsoReply.NotLeader(leader);
@@ -286,7 +228,7 @@ final class OracleLeader {
         ProposeResult proposed =
                 replica.group()
                         .propose(term, Codecs.encode(MetaCommand.CODEC, command))
-                        .await(env, PATIENCE_NANOS);
+                        .await(env, Slack.stretch(env, PATIENCE_NANOS));
         return proposed instanceof ProposeResult.Applied(_, _, MetaResult result) ? result : null;
     }
 

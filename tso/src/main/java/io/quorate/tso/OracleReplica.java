@@ -70,9 +70,18 @@ final class OracleReplica {
         return isMember ? status.leader() : null;
     }
 
+    void stopSaving() {
+        life.machine.stopSaving();
+    }
+
     private Life begin() {
         LeaderTerm term = new LeaderTerm(clocks::now);
-        MetaStateMachine machine = new MetaStateMachine(env.disk(), term, directory::learn);
+        MetaStateMachine machine =
+                new MetaStateMachine(
+                        env.disk(),
+                        save -> env.tasks().start("oracle-save", save),
+                        term,
+                        directory::learn);
         return new Life(store.openOrJoin(GroupId.ORACLE, firstVoters, machine), term, machine);
     }
 

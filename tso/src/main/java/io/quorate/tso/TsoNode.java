@@ -89,8 +89,9 @@ public final class TsoNode {
         return replica.status();
     }
 
-    /// Stops reading the other nodes' clocks. The replica ends with its store.
+    /// Stops reading the other nodes' clocks, and saving the state. The replica ends with its store.
     public void stop() {
         health.onClocks(null);
+        replica.stopSaving();
     }
 }

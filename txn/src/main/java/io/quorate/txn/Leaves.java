@@ -3,6 +3,7 @@ package io.quorate.txn;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient.SendResult;
@@ -22,7 +23,6 @@ import io.quorate.txn.collect.RunningTransactions;
 import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.leaf.ReceiptSlots;
 import io.quorate.txn.leaf.Seed;
-import io.quorate.txn.lock.KeepAlive;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 final class Leaves implements LeafTransactions {
     /// How long an outcome is asked for: enough for an election.
     private static final long RESOLVE_NANOS = 15_000_000_000L;
-
-    /// The same while the receipt is locked: a dead coordinator's last heartbeat has to run out.
-    private static final long LOCKED_NANOS = RESOLVE_NANOS + KeepAlive.TTL_MILLIS * 1_000_000;
 
     private static final long BACKOFF_FIRST_NANOS = 2_000_000;
     private static final long BACKOFF_MAX_NANOS = 200_000_000;
@@ -138,17 +135,16 @@ final class Leaves implements LeafTransactions {
         return result[0];
     }
 
-    /// Asks as any other transaction would, since the coordinator may be alive. A missing primary is rolled back, which stops
+    /// Rolls the transaction back unless it has committed, without waiting for its locks to expire. A missing primary is rolled back, which stops
     /// a late prewrite.
     private @Nullable ByteSlice awaitOutcome(Receipt receipt) {
         long beganNanos = services.env().clock().nanos();
-        long limitNanos = RESOLVE_NANOS;
+
         Backoff backoff = new Backoff(services.env(), BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
         String why;
         do {
             try {
-                Outcome outcome =
-                        services.resolver().outcome(receipt.key(), receipt.start(), () -> false);
+                Outcome outcome = services.resolver().forceOutcome(receipt.key(), receipt.start());
                 if (outcome == Outcome.ABORTED) {
                     return null;
                 }
@@ -156,13 +152,14 @@ final class Leaves implements LeafTransactions {
                 if (result != null) {
                     return result;
                 }
-                limitNanos = outcome == Outcome.IN_PROGRESS ? LOCKED_NANOS : limitNanos;
+
                 why = "the node that runs it does not answer";
             } catch (QuorateException unreachable) {
                 why = unreachable.message();
             }
             backoff.pause();
-        } while (services.env().clock().nanos() - beganNanos < limitNanos);
+        } while (services.env().clock().nanos() - beganNanos
+                < Slack.stretch(services.env(), RESOLVE_NANOS));
         throw new OutcomeToken(receipt.start(), receipt.key()).unknown(why);
     }
 

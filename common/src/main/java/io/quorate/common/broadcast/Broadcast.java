@@ -7,6 +7,7 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Slack;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -53,7 +54,7 @@ public record Broadcast<Q, R>(
     }
 
     private SortedMap<NodeId, R> gather(SortedMap<NodeId, Q> requests, Predicate<R> suffices) {
-        long deadlineNanos = env.clock().nanos() + timeoutNanos;
+        long deadlineNanos = env.clock().nanos() + Slack.stretch(env, timeoutNanos);
         Map<NodeId, R> replies = new ConcurrentHashMap<>();
         AtomicInteger pending = new AtomicInteger(requests.size());
         Promise<Boolean> done = new Promise<>();

@@ -30,6 +30,15 @@ public final class Metrics {
     private final Map<String, LongSupplier> gauges = new ConcurrentHashMap<>();
     private final Map<String, Latency> latencies = new ConcurrentHashMap<>();
     private final EventLog events = new EventLog();
+    private volatile Slowness slowness = Slowness.NONE;
+
+    public Slowness slowness() {
+        return slowness;
+    }
+
+    public void setSlowness(Slowness measured) {
+        slowness = measured;
+    }
 
     /// The node's recent events. They are recorded through [io.quorate.common.event.Events].
     public EventLog events() {

@@ -73,6 +73,7 @@ public enum ClusterFeature {
     REPLICATION_STATISTICS(4, "a report on a replication connection"),
     USAGE_COUNTERS(4, "a usage counter"),
     TRANSACTION_SNAPSHOTS(4, "a snapshot of transaction ids"),
+    STORE_LAG(4, "the lag of a store"),
     ;
 
     private final int since;

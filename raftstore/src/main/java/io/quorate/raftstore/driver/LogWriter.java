@@ -33,7 +33,7 @@ public final class LogWriter {
     /// A probe is passed on after a sync that ended within this time.
     private static final long SYNC_AGE_NANOS_MAX = 400_000_000L;
 
-    /// For so long after a write of bulk entries began, a probe does not wait for the disk. A load can hold up a sync for
+    /// For so long after a write of bulk entries began, the store keeps its leaders. A load can hold up a sync for
     /// seconds, and the next leader would have the same load.
     private static final long BULK_GRACE_NANOS = 10_000_000_000L;
 
@@ -60,6 +60,11 @@ public final class LogWriter {
     private volatile boolean awaitsRounds;
 
     private volatile long bulkGraceEndNanos;
+    private volatile boolean holdsProbe;
+
+    /// Owned by the caller of [#isWorkingTowardsProbe].
+    private long operationsSeen;
+
     private long lastSyncNanos;
     private long lastTidyNanos;
     private boolean stopping;
@@ -122,11 +127,20 @@ public final class LogWriter {
     }
 
     public void probe(Probe probe) {
-        if (env.clock().nanos() - bulkGraceEndNanos < 0) {
-            probe.pass(NAME);
-        } else {
-            mailbox.post(new Request.Probed(probe));
-        }
+        holdsProbe = true;
+        mailbox.post(new Request.Probed(probe));
+    }
+
+    /// Whether a probe waits here, and a disk operation has ended since the last call. A new segment takes several syncs.
+    public boolean isWorkingTowardsProbe() {
+        long before = operationsSeen;
+        operationsSeen = log.diskTotals().ended();
+        return holdsProbe && operationsSeen != before;
+    }
+
+    /// For any thread: whether a write of bulk entries began lately.
+    public boolean isLoading() {
+        return env.clock().nanos() - bulkGraceEndNanos < 0;
     }
 
     /// Ends the thread after everything posted before is written, or does not fit on the disk.
@@ -290,14 +304,23 @@ public final class LogWriter {
                                 && skipped.stream().anyMatch(each -> owner.equals(each.owner()))));
     }
 
+    /// Includes those that arrived during the last write, so that a probe measures one sync.
     private void passProbes() {
+        if (!mailbox.isEmpty()) {
+            gather(0);
+        }
         if (probes.isEmpty()) {
             return;
         }
         if (env.clock().nanos() - lastSyncNanos > SYNC_AGE_NANOS_MAX) {
+            if (!waiting.isEmpty() && !stalled) {
+                // The next write has a sync of its own.
+                return;
+            }
             log.writeSyncedMark();
             lastSyncNanos = env.clock().nanos();
         }
+        holdsProbe = false;
         probes.forEach(probe -> probe.pass(NAME));
         probes.clear();
     }

@@ -113,6 +113,7 @@ public record Opening(
                         .randomTicks(env.random()::nextInt)
                         .support(support)
                         .announceCommits(false)
+                        .commitAfterOwnWrite(true)
                         .build();
         boolean leftOver = joins && found.commit() > 0 && log.lastIndex() == 0;
         Raft raft = new Raft(raftConfig, log, hardState, ConfStates.toCore(members));

@@ -273,8 +273,7 @@ public final class Replica implements Comparable<Replica> {
                 isBehind,
                 leadingTerm != 0,
                 membership.members().voters(),
-                membership.votersWithin(
-                        ReplicaProgress.LAG_MAX, peer -> around.liveness().received(peer) != 0));
+                membership.votersWithin(ReplicaProgress.LAG_MAX, around.liveness()::answers));
     }
 
     /// The log up to here is not needed by any member that is waited for.
@@ -339,7 +338,10 @@ public final class Replica implements Comparable<Replica> {
         }
         if (ticksSinceOpened < eagerTicks) {
             ticksSinceOpened++;
-            if (raft.leader() == Raft.NONE && eager != null && eager.value() == raft.id()) {
+            if (raft.leader() == Raft.NONE
+                    && raft.role() != RaftRole.CANDIDATE
+                    && eager != null
+                    && eager.value() == raft.id()) {
                 raft.campaign();
             }
         }
@@ -528,7 +530,7 @@ public final class Replica implements Comparable<Replica> {
         boolean isAway =
                 leadingTerm > 0
                         && target.value() != raft.id()
-                        && around.liveness().received(target.value()) == 0;
+                        && !around.liveness().canLead(target.value());
         if (!isAway) {
             raft.transferLeadership(target.value());
         }
@@ -539,6 +541,7 @@ public final class Replica implements Comparable<Replica> {
         long now = around.env().clock().nanos();
         if (leadingTerm == 0
                 || (offeredTerm == leadingTerm && now - offeredNanos < OFFER_PAUSE_NANOS)
+                || !around.liveness().canLead(target.value())
                 || !progress().upToDate().contains(target)) {
             return;
         }
@@ -813,6 +816,21 @@ public final class Replica implements Comparable<Replica> {
         if (soft != null && soft.role() != RaftRole.LEADER) {
             follow();
         }
+        for (Message message : ready.gated()) {
+            if (skipsLog(message) && message.to() == raft.id()) {
+                raft.step(message);
+            } else if (skipsLog(message)) {
+                loop.pacer().add(this, membership.members(), message, List.of());
+            }
+        }
+    }
+
+    /// A granted pre-vote promises nothing. Behind a slow sync it would arrive after others have begun to campaign.
+    private boolean skipsLog(Message message) {
+        return message instanceof Message.VoteReply reply
+                && reply.preVote()
+                && !reply.rejected()
+                && !snapshots.isInstalling();
     }
 
     private void handToWriter(Ready ready, WriteTask task) {
@@ -859,6 +877,9 @@ public final class Replica implements Comparable<Replica> {
         }
         List<Message> own = new ArrayList<>(1);
         for (Message message : gated) {
+            if (skipsLog(message)) {
+                continue;
+            }
             if (message.to() == raft.id()) {
                 own.add(message);
             } else {

@@ -101,6 +101,12 @@ public final class StoreThreads {
         }
     }
 
+    /// Calls `whenThrough` once every Raft loop has run.
+    public void probeLoops(Consumer<String> whenThrough) {
+        Probe probe = new Probe(loops.size(), whenThrough);
+        loops.forEach(loop -> loop.post(new LoopEvent.Probed(probe)));
+    }
+
     /// Calls `whenThrough` once every thread that groups need has shown that it is not stuck. A long queue is no fault.
     ///
     /// @param stepNanosMax an applier is waited for if its current step is older. Slow work can block the storage engine,

@@ -28,6 +28,7 @@ public final class Archive {
     private final WholeFile file;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile Notes notes;
+    private volatile long saveNanos;
 
     /// Reads what was noted, or begins. Throws where a part of the node's data is missing.
     ///
@@ -85,6 +86,11 @@ public final class Archive {
         }
     }
 
+    /// How long the last write took; 0 before the first.
+    long saveNanos() {
+        return saveNanos;
+    }
+
     Notes notes() {
         return notes;
     }
@@ -117,7 +123,9 @@ public final class Archive {
     private void save(Notes toSave) throws IOException {
         ByteWriter out = new ByteWriter();
         Notes.CODEC.write(toSave, out);
+        long beganNanos = env.clock().nanos();
         file.replace(out);
+        saveNanos = env.clock().nanos() - beganNanos;
     }
 
     private QuorateException failed(IOException cause) {

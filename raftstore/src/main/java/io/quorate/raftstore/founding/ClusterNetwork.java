@@ -4,14 +4,17 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Slack;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Services and topics under names that hold the number of the founding. A node of another one serves
 /// none of them and listens to none. Number 0 leaves the names as they are.
 ///
-/// All traffic of a running node passes here, whatever the transport, so it is also counted here.
+/// All traffic of a running node passes here, whatever the transport, so it is also counted here, and calls get their
+/// [Slack].
 final class ClusterNetwork implements Network {
+    private final Env env;
     private final Network outer;
     private final NodeId self;
     private final String suffix;
@@ -21,6 +24,7 @@ final class ClusterNetwork implements Network {
     private final ConcurrentHashMap<String, Topic<?>> topics = new ConcurrentHashMap<>();
 
     ClusterNetwork(Env env, long founding) {
+        this.env = env;
         outer = env.network();
         self = env.node();
         suffix = founding == 0 ? "" : "@" + Long.toString(founding, Character.MAX_RADIX);
@@ -45,7 +49,7 @@ final class ClusterNetwork implements Network {
             calls.increment();
             RoundTrips.add(outer.isDirect() ? 0 : 1);
         }
-        return outer.call(to, own(service), request, timeoutNanos);
+        return outer.call(to, own(service), request, Slack.stretchFor(env, to, timeoutNanos));
     }
 
     @Override

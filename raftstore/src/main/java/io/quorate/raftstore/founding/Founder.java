@@ -27,6 +27,11 @@ public final class Founder {
     private static final long PAUSE_NANOS = 20 * NANOS_PER_MILLI;
     private static final long SAY_NANOS = 10_000 * NANOS_PER_MILLI;
 
+    /// An attempt takes four writes in a row, and may have to wait for others.
+    private static final int SAVES_PER_TURN = 8;
+
+    private static final long LATE_NANOS_MAX = 40 * ANSWER_NANOS;
+
     private final Env env;
     private final List<NodeId> nodes;
     private final int votersMax;
@@ -34,6 +39,9 @@ public final class Founder {
 
     /// The last attempt heard of.
     private Ballot last = Ballot.NONE;
+
+    /// Grows with each attempt, since the other disks may be slower than this one.
+    private long lateNanos;
 
     /// @param votersMax with how many voters the first groups are born; 0 if this node must not found a cluster
     public Founder(Env env, List<NodeId> nodes, int votersMax, Archive archive) {
@@ -59,6 +67,7 @@ public final class Founder {
                 completeNanos = now;
             } else if (votersMax > 0 && isTurn(answers, now - completeNanos)) {
                 found(answers.keySet());
+                lateNanos = Math.min(lateNanos + ANSWER_NANOS / 2, LATE_NANOS_MAX);
             }
             if (now - saidNanos >= SAY_NANOS) {
                 saidNanos = now;
@@ -74,7 +83,8 @@ public final class Founder {
         if (answers.size() < nodes.size()) {
             turns++;
         }
-        return waitedNanos >= turns * PATIENCE_NANOS;
+        return waitedNanos
+                >= turns * (PATIENCE_NANOS + SAVES_PER_TURN * archive.saveNanos() + 2 * lateNanos);
     }
 
     /// One attempt. Whether it decided something shows in the archive.
@@ -148,7 +158,11 @@ public final class Founder {
     /// Asks them all at once and waits for all answers, or until the time is over. Learns from them.
     private SortedMap<NodeId, Answer> ask(Collection<NodeId> whom, Question question) {
         SortedMap<NodeId, Answer> answers =
-                new Broadcast<>(env, Question.SERVICE, ANSWER_NANOS, archive::answer)
+                new Broadcast<>(
+                                env,
+                                Question.SERVICE,
+                                ANSWER_NANOS + 2 * archive.saveNanos() + lateNanos,
+                                archive::answer)
                         .ask(whom, question);
         answers.values().forEach(this::learn);
         return answers;

@@ -5,6 +5,7 @@ import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.version.ClusterFeature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps this store's support of others, and theirs for it, on a thread of its own. Before each time that
-/// it asks for support it sends a [Probe] round: a store in which something hangs does not ask, and so
-/// loses its leaders to others within the time that support lasts.
+/// it asks for support it sends a [Probe] through the Raft loops: if one hangs, the store does not ask, and its leases expire.
+/// Another probe also passes the disk and the appliers. It only sets the store's [Pace], so a slow disk costs no lease.
 public final class LivenessLoop {
     private static final Logger log = LoggerFactory.getLogger(LivenessLoop.class);
     private static final int EVENTS_MAX = 1024;
@@ -22,8 +23,8 @@ public final class LivenessLoop {
     private final SupportTimes times;
     private final StoreLiveness liveness;
 
-    /// Sends a probe through the store, which ends in calling what it is given.
-    private final Consumer<Consumer<String>> prober;
+    private final Store store;
+    private final Pace pace;
 
     private final Mailbox<Event> mailbox = new Mailbox<>();
     private boolean stopping;
@@ -31,25 +32,45 @@ public final class LivenessLoop {
     private long probedNanos;
     private boolean probing;
 
+    /// Whether a probe of the whole store is under way, and up to when its time is counted.
+    private boolean isTiming;
+
+    private long timedNanos;
+
+    /// What the loop needs of its store. Called on the loop's thread.
+    public interface Store {
+        void supportChanged();
+
+        /// @param whenThrough takes the name of the last thread to pass the probe
+        void probeLoops(Consumer<String> whenThrough);
+
+        void probeAll(Runnable whenThrough);
+
+        /// Whether what that probe waits for has made progress since the last call.
+        boolean hasProbeAdvanced();
+
+        /// Whether it has written bulk entries lately.
+        boolean isLoading();
+
+        boolean leadsAnyGroup();
+
+        boolean isRemoved(NodeId node);
+    }
+
     private sealed interface Event {
         record Received(long from, SupportMessage message) implements Event {}
 
         record Through(String lastThread) implements Event {}
 
+        record Timed() implements Event {}
+
         record Stop() implements Event {}
     }
 
-    /// @param changed called when the support changed, on this loop's thread
-    public LivenessLoop(
-            Env env,
-            SupportTimes times,
-            long life,
-            boolean first,
-            Runnable changed,
-            Consumer<Consumer<String>> prober) {
+    public LivenessLoop(Env env, SupportTimes times, long life, boolean first, Store store) {
         this.env = env;
         this.times = times;
-        this.prober = prober;
+        this.store = store;
         this.liveness =
                 new StoreLiveness(
                         times,
@@ -57,7 +78,8 @@ public final class LivenessLoop {
                         first,
                         env.clock().bootNanos(),
                         env.random()::nextLong,
-                        new Sender(changed));
+                        new Sender());
+        this.pace = liveness.pace();
         env.network()
                 .listen(
                         SupportMessage.TOPIC,
@@ -65,20 +87,20 @@ public final class LivenessLoop {
     }
 
     private final class Sender implements StoreLiveness.Listener {
-        private final Runnable changed;
-
-        Sender(Runnable changed) {
-            this.changed = changed;
-        }
 
         @Override
-        public void send(long store, SupportMessage message) {
-            env.network().send(new NodeId(Math.toIntExact(store)), SupportMessage.TOPIC, message);
+        public void send(long to, SupportMessage message) {
+            boolean hasLag = message.answer() && ClusterFeature.STORE_LAG.isActive(env);
+            env.network()
+                    .send(
+                            nodeOf(to),
+                            SupportMessage.TOPIC,
+                            hasLag ? message.withLag(pace.lagNanos()) : message);
         }
 
         @Override
         public void changed() {
-            changed.run();
+            store.supportChanged();
         }
     }
 
@@ -110,6 +132,7 @@ public final class LivenessLoop {
             if (now - nextAsk >= 0) {
                 reportStall("raft-liveness", now - nextAsk);
                 beat(now);
+                measure(now);
                 nextAsk = now + times.askNanos();
             }
             long next = Math.min(nextAsk - now, liveness.expire(now) - now);
@@ -124,6 +147,11 @@ public final class LivenessLoop {
                         probing = false;
                         liveness.healthy(true);
                         liveness.ask(env.clock().bootNanos());
+                    }
+                    case Event.Timed _ -> {
+                        compare(env.clock().bootNanos());
+                        pace.probeEnded();
+                        isTiming = false;
                     }
                     case Event.Stop _ -> stopping = true;
                 }
@@ -149,6 +177,36 @@ public final class LivenessLoop {
         }
         probing = true;
         probedNanos = now;
-        prober.accept(thread -> mailbox.post(new Event.Through(thread)));
+        store.probeLoops(thread -> mailbox.post(new Event.Through(thread)));
+    }
+
+    private void measure(long now) {
+        compare(now);
+        List<Long> others =
+                liveness.peers().stream()
+                        .filter(peer ->
+                                peer != env.node().value() && !store.isRemoved(nodeOf(peer)))
+                        .toList();
+        pace.measure(others, store::leadsAnyGroup);
+        env.metrics().setSlowness(pace.slowness());
+        if (!isTiming) {
+            isTiming = true;
+            store.probeAll(() -> mailbox.post(new Event.Timed()));
+        }
+    }
+
+    private void compare(long now) {
+        boolean hasAdvanced = store.hasProbeAdvanced();
+        if (isTiming) {
+            pace.probeWaited(now - timedNanos, hasAdvanced);
+        }
+        timedNanos = now;
+        if (pace.compare(now, store.isLoading())) {
+            store.supportChanged();
+        }
+    }
+
+    private static NodeId nodeOf(long store) {
+        return new NodeId(Math.toIntExact(store));
     }
 }

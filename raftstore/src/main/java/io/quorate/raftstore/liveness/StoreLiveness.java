@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.raftstore.liveness.PeerSupport.Received;
 import io.quorate.raftstore.raft.LeaseGrounds;
 import io.quorate.raftstore.raft.StoreSupport;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 
@@ -27,6 +28,7 @@ public final class StoreLiveness implements StoreSupport {
     private final SupportTimes times;
     private final LongSupplier random;
     private final Listener listener;
+    private final Pace pace;
     private final ConcurrentSkipListMap<Long, PeerSupport> peers = new ConcurrentSkipListMap<>();
 
     /// Until when an earlier life of this store may have promised something.
@@ -56,6 +58,7 @@ public final class StoreLiveness implements StoreSupport {
             Listener listener) {
         Check.that(life > 0, "lives are numbered from one");
         this.times = times;
+        this.pace = new Pace(times);
         this.life = life;
         this.maybeBound = !first;
         this.boundUntilNanos = nowNanos + times.givenNanos();
@@ -84,6 +87,35 @@ public final class StoreLiveness implements StoreSupport {
         return healthy;
     }
 
+    @Override
+    public boolean answers(long peer) {
+        return received(peer) != 0 || pace.answers(peer);
+    }
+
+    @Override
+    public boolean isBetterOff(long peer) {
+        return pace.isBetterOff(peer);
+    }
+
+    @Override
+    public double slack() {
+        return (double) pace.slowness().slackNanos() / times.electionNanos();
+    }
+
+    /// Whether a transfer of leadership to the peer can succeed.
+    public boolean canLead(long peer) {
+        return answers(peer) && !pace.isStraggler(peer);
+    }
+
+    Pace pace() {
+        return pace;
+    }
+
+    /// The stores that are asked for support.
+    Set<Long> peers() {
+        return peers.keySet();
+    }
+
     /// Whether `peer` surely supports this store when the clock shows `nowNanos`, without a break since
     /// `epoch` began.
     boolean holds(long peer, long epoch, long nowNanos) {
@@ -95,7 +127,7 @@ public final class StoreLiveness implements StoreSupport {
         return new Lease(grounds, this::peer);
     }
 
-    /// Asks all stores that were ever asked about for their support. Only while this store does its work.
+    /// Asks all stores that were ever asked about for their support. Only while the Raft loops run.
     public void ask(long nowNanos) {
         for (PeerSupport peer : peers.values()) {
             listener.send(peer.store, message(peer, nowNanos, false, 0));
@@ -174,7 +206,7 @@ public final class StoreLiveness implements StoreSupport {
         return next;
     }
 
-    /// Whether this store does its work, or hangs somewhere.
+    /// Whether this store's Raft loops run.
     public void healthy(boolean nowHealthy) {
         if (healthy != nowHealthy) {
             healthy = nowHealthy;
@@ -192,6 +224,9 @@ public final class StoreLiveness implements StoreSupport {
     }
 
     private void answered(PeerSupport peer, SupportMessage answer, long nowNanos) {
+        if (answer.knownLife() == life) {
+            pace.answered(peer.store, answer.lagNanos(), answer.askedNanos(), nowNanos);
+        }
         long until = answer.askedNanos() + times.countedNanos();
         if (answer.knownLife() != life || answer.epoch() == 0 || nowNanos - until >= 0) {
             return;
@@ -207,7 +242,7 @@ public final class StoreLiveness implements StoreSupport {
     }
 
     private SupportMessage message(PeerSupport to, long askedNanos, boolean answer, long epoch) {
-        return new SupportMessage(life, to.life, askedNanos, answer, epoch);
+        return new SupportMessage(life, to.life, askedNanos, answer, epoch, null);
     }
 
     private PeerSupport peer(long store) {

@@ -18,6 +18,11 @@ public record SupportTimes(long givenNanos, long countedNanos, long askNanos) {
         Check.that(countedNanos < givenNanos, "nobody counts on all that was promised");
     }
 
+    /// Support lasts for one and a half of it.
+    long electionNanos() {
+        return givenNanos * 2 / 3;
+    }
+
     public static SupportTimes lasting(long nanos) {
         return new SupportTimes(nanos, (long) (COUNTED * nanos), nanos / ASKS);
     }

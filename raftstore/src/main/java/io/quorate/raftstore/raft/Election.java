@@ -45,16 +45,18 @@ final class Election {
     boolean leaderHoldsLease() {
         return replica.config.checkQuorum()
                 && replica.leader() != Raft.NONE
-                && replica.electionElapsed < replica.config.electionTicks();
+                && (replica.isLeader() || replica.electionElapsed < replica.config.electionTicks());
     }
 
     /// Answers a request for a vote or a pre-vote. Only a vote binds this replica.
     void receiveRequest(Message.VoteRequest request) {
-        boolean granted =
-                isVoteAvailable(request.term(), request.from())
-                        && replica.log.isUpToDate(request.logTerm(), request.index());
+        boolean isUpToDate = replica.log.isUpToDate(request.logTerm(), request.index());
+        boolean granted = isVoteAvailable(request.term(), request.from()) && isUpToDate;
         if (granted && !request.preVote()) {
             replica.castVote(request.from());
+        }
+        if (!isUpToDate) {
+            replica.stopWaitingForHeir();
         }
         // A grant names the term it is for; a refusal tells the candidate of this replica's.
         reply(request, granted ? request.term() : replica.term(), !granted);
@@ -109,6 +111,10 @@ final class Election {
                 ? !replica.config.support().isHealthy()
                 : replica.leases.forbidCampaign()) {
             replica.leases.remind();
+            return;
+        }
+        if (replica.leases.isOutpaced() && !replica.hasWaitedForOthers()) {
+            replica.leases.releaseAgain();
             return;
         }
         if (!replica.isLeader()

@@ -45,6 +45,9 @@ final class Leases {
     /// The stores of a quorum have supported this leader's in its term.
     private boolean supported;
 
+    /// This leader was elected although it is [outpaced][#isOutpaced], since the others could not elect one of their own.
+    private boolean isLastResort;
+
     /// What this leader's lease rests on; another object whenever that changes.
     private @Nullable LeaseGrounds grounds;
 
@@ -60,6 +63,27 @@ final class Leases {
 
     boolean forbidCampaign() {
         return !support.isHealthy() || isPromised() || mayBeBoundAgainst(replica.id);
+    }
+
+    /// Whether the voters that are better off than this one form a quorum. Only then does it leave the leadership to them.
+    boolean isOutpaced() {
+        return replica.tracker.isVoter(replica.id)
+                && replica.tracker
+                        .members()
+                        .quorum()
+                        .isMetBy(peer -> peer != replica.id && support.isBetterOff(peer));
+    }
+
+    /// Repeats the releases of a former leader that does not campaign. Its store is still supported, so a member that missed its
+    /// release would stay bound.
+    void releaseAgain() {
+        if (replica.role() == RaftRole.FOLLOWER && replica.vote() == replica.id) {
+            for (long peer : replica.tracker.progress().keySet()) {
+                if (peer != replica.id) {
+                    release(peer, replica.term());
+                }
+            }
+        }
     }
 
     /// Asks the leader to whom this replica promised itself whether it still leads.
@@ -148,6 +172,7 @@ final class Leases {
     /// This replica leads. Whoever did before, and was promised something, does not any more.
     void lead() {
         promisedTo = Raft.NONE;
+        isLastResort = isOutpaced();
         supported = isSupported();
         groundsChanged();
     }
@@ -169,7 +194,9 @@ final class Leases {
     void supportChanged() {
         if (replica.isLeader()) {
             boolean enough = isSupported();
-            if (!support.isHealthy() || (supported && !enough)) {
+            boolean isOutpaced = isOutpaced();
+            isLastResort &= isOutpaced;
+            if (!support.isHealthy() || (supported && !enough) || (isOutpaced && !isLastResort)) {
                 replica.becomeFollower(replica.term(), Raft.NONE);
                 return;
             }
@@ -263,7 +290,7 @@ final class Leases {
             long peer = member.getKey();
             // A store that is away makes itself known when it comes back.
             if (peer != replica.id
-                    && support.received(peer) != 0
+                    && support.answers(peer)
                     && !isSettled(peer, member.getValue())) {
                 return false;
             }
@@ -297,7 +324,7 @@ final class Leases {
     }
 
     private boolean supports(long peer) {
-        return peer == replica.id || support.received(peer) != 0;
+        return peer == replica.id || support.answers(peer);
     }
 
     private boolean promised(long peer) {

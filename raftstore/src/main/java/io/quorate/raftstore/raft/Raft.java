@@ -344,6 +344,7 @@ public final class Raft {
     }
 
     private void tickFollower() {
+        replica.outpacedElapsed = replica.leases.isOutpaced() ? replica.outpacedElapsed + 1 : 0;
         replica.electionElapsed++;
         if (election.isPromotable() && replica.pastElectionTimeout()) {
             replica.electionElapsed = 0;
@@ -354,7 +355,7 @@ public final class Raft {
     private void tickLeader() {
         replica.heartbeatElapsed++;
         replica.electionElapsed++;
-        if (replica.electionElapsed >= config.electionTicks()) {
+        if (replica.electionElapsed >= config.electionTicks() + replica.slackTicks()) {
             replica.electionElapsed = 0;
             if (config.checkQuorum()) {
                 checkQuorum();

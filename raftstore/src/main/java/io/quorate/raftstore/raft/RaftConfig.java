@@ -35,6 +35,8 @@ import java.util.function.IntUnaryOperator;
 ///   than serving on until another is elected
 /// @param announceCommits whether a leader tells its followers at once what it committed, in messages
 ///   of their own; else the next append tells, or the next tick: less than half the messages
+/// @param commitAfterOwnWrite whether a leader commits only what is durable in its own log. It applies no sooner anyway, and
+///   reads would wait for its disk meanwhile
 /// @param validateConfChanges whether a leader refuses membership changes that do not fit the
 ///   current configuration; off only in tests
 /// @param randomTicks chance from outside: given a bound, a number from zero to `bound - 1`
@@ -57,6 +59,7 @@ public record RaftConfig(
         boolean applyBeforeDurable,
         boolean stepDownOnRemoval,
         boolean announceCommits,
+        boolean commitAfterOwnWrite,
         boolean validateConfChanges,
         IntUnaryOperator randomTicks,
         StoreSupport support) {
@@ -94,6 +97,7 @@ public record RaftConfig(
         private boolean applyBeforeDurable;
         private boolean stepDownOnRemoval = true;
         private boolean announceCommits = true;
+        private boolean commitAfterOwnWrite;
         private boolean validateConfChanges = true;
         private IntUnaryOperator randomTicks = bound -> 0;
         private StoreSupport support = StoreSupport.NONE;
@@ -172,6 +176,11 @@ public record RaftConfig(
             return this;
         }
 
+        public Builder commitAfterOwnWrite(boolean on) {
+            commitAfterOwnWrite = on;
+            return this;
+        }
+
         public Builder announceCommits(boolean on) {
             announceCommits = on;
             return this;
@@ -210,6 +219,7 @@ public record RaftConfig(
                     applyBeforeDurable,
                     stepDownOnRemoval,
                     announceCommits,
+                    commitAfterOwnWrite,
                     validateConfChanges,
                     randomTicks,
                     support);

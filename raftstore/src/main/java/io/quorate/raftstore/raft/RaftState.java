@@ -17,6 +17,9 @@ final class RaftState {
     /// For so long the others leave a lost leader's heir alone.
     private static final int HEIR_TICKS = 3;
 
+    /// For so many election timeouts an outpaced replica leaves the campaigning to the others.
+    private static final int OUTPACED_TIMEOUTS = 5;
+
     final RaftConfig config;
     final long id;
     final ReplicaLog log;
@@ -39,6 +42,15 @@ final class RaftState {
 
     /// After how many ticks without a leader to campaign.
     private int randomElectionTicks;
+
+    /// Ticks for which this replica has been outpaced and has heard of no leader or election.
+    long outpacedElapsed;
+
+    /// Whether the votes of this term may still be on their way to the disks.
+    private boolean awaitsVotes;
+
+    /// How often the slack is added to the timeout meanwhile: from once to twice, at random.
+    private double slackFactor;
 
     /// The last leader, while it is known to be gone and there is no other: nobody has to be given time to
     /// make itself heard. Else [Raft#NONE].
@@ -138,6 +150,7 @@ final class RaftState {
         }
         tally = new Tally();
         leader = Raft.NONE;
+        awaitsVotes = false;
         role = RaftRole.PRE_CANDIDATE;
     }
 
@@ -154,6 +167,8 @@ final class RaftState {
         leader = id;
         lost = Raft.NONE;
         role = RaftRole.LEADER;
+        awaitsVotes = false;
+        outpacedElapsed = 0;
         leases.lead();
         Progress own = Check.present(tracker.of(id), "a leader is a member");
         own.acknowledged(log.lastIndex(), log.firstIndex());
@@ -177,7 +192,12 @@ final class RaftState {
         electionElapsed = 0;
         leader = heard;
         former = heard;
-        lost = Raft.NONE;
+        awaitsVotes = false;
+        outpacedElapsed = 0;
+        if (lost != Raft.NONE) {
+            lost = Raft.NONE;
+            randomizeElectionTicks();
+        }
     }
 
     void forgetLeader() {
@@ -193,6 +213,13 @@ final class RaftState {
                 heir() == id
                         ? 1
                         : HEIR_TICKS + config.randomTicks().applyAsInt(config.electionTicks() / 2);
+    }
+
+    /// A candidate lacks entries that this replica has. If the leader is lost, this one campaigns at the next tick.
+    void stopWaitingForHeir() {
+        if (lost != Raft.NONE && role == RaftRole.FOLLOWER && !awaitsVotes) {
+            randomElectionTicks = 1;
+        }
     }
 
     /// Who leads next if the leader is lost, unless it is lost too or lacks entries: all replicas know, so that
@@ -236,7 +263,17 @@ final class RaftState {
     }
 
     boolean pastElectionTimeout() {
-        return electionElapsed >= randomElectionTicks;
+        return electionElapsed
+                >= randomElectionTicks + (awaitsVotes ? (int) (slackFactor * slackTicks()) : 0);
+    }
+
+    boolean hasWaitedForOthers() {
+        return outpacedElapsed >= (long) OUTPACED_TIMEOUTS * config.electionTicks();
+    }
+
+    /// How much longer than usual a durable answer may take.
+    int slackTicks() {
+        return (int) (config.support().slack() * config.electionTicks());
     }
 
     /// Sets the randomised timeout, until the next reset.
@@ -248,6 +285,8 @@ final class RaftState {
         Check.that(newTerm >= term, "terms never fall: %s after %s", newTerm, term);
         if (newTerm > term) {
             term = newTerm;
+            awaitsVotes = true;
+            outpacedElapsed = 0;
             vote = Raft.NONE;
         }
         leader = Raft.NONE;
@@ -271,5 +310,6 @@ final class RaftState {
                 random,
                 config.electionTicks());
         randomElectionTicks = lost == Raft.NONE ? config.electionTicks() + random : 2 + random / 2;
+        slackFactor = 1 + (double) random / config.electionTicks();
     }
 }

@@ -99,6 +99,10 @@ final class Replication {
     /// @return whether the commit index moved
     private boolean maybeCommit() {
         long index = replica.tracker.committedIndex();
+        Progress own = replica.tracker.of(replica.id);
+        if (replica.config.commitAfterOwnWrite() && own != null) {
+            index = Math.min(index, own.match());
+        }
         if (index <= replica.log.commit() || !replica.log.matches(index, replica.term())) {
             return false;
         }

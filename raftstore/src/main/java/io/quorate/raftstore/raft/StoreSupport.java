@@ -20,8 +20,23 @@ public interface StoreSupport {
     /// long: what replicas here promised then still binds them.
     boolean mayBeBound(long peer);
 
-    /// Whether this store does its work. One that hangs must not lead.
+    /// Whether this store's Raft loops run. If one hangs, the store must not lead.
     boolean isHealthy();
+
+    /// Whether the store of `peer` answers this one, even if too late for a lease.
+    default boolean answers(long peer) {
+        return received(peer) != 0;
+    }
+
+    /// Whether this store's disk or appliers are far behind those of `peer`.
+    default boolean isBetterOff(long peer) {
+        return false;
+    }
+
+    /// How much longer than usual a durable answer may take, in election timeouts.
+    default double slack() {
+        return 0;
+    }
 
     /// See [#NONE].
     final class None implements StoreSupport {

@@ -50,7 +50,13 @@ class LeasesTest {
         final TreeMap<Long, Long> given = new TreeMap<>();
         final TreeMap<Long, Long> received = new TreeMap<>();
         final TreeSet<Long> bound = new TreeSet<>();
+        final TreeSet<Long> betterOff = new TreeSet<>();
         boolean healthy = true;
+
+        @Override
+        public boolean isBetterOff(long peer) {
+            return betterOff.contains(peer);
+        }
 
         @Override
         public long given(long peer) {
@@ -186,6 +192,50 @@ class LeasesTest {
         support(3, 1, 0);
         assertThat(leader.role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(leader.leaseGrounds()).isNull();
+    }
+
+    private void fallBehind(long peer) {
+        node(1L).support.betterOff.add(peer);
+        node(1L).raft.supportChanged();
+        talk();
+    }
+
+    @Test
+    void slowLeaderYieldsOnlyToAQuorumThatIsBetterOff() {
+        Raft leader = led();
+        fallBehind(2);
+        assertThat(promises(leader)).isEqualTo(2);
+
+        fallBehind(3);
+        tick(1);
+        assertThat(node(3L).raft.role()).isEqualTo(RaftRole.LEADER);
+    }
+
+    @Test
+    void slowLeaderRepeatsReleasesThatWereLost() {
+        led();
+        away.add(1L);
+        fallBehind(2);
+        fallBehind(3);
+        away.clear();
+
+        tick(2 * ELECTION_TICKS);
+        assertThat(node(3L).raft.role()).isEqualTo(RaftRole.LEADER);
+    }
+
+    @Test
+    void slowReplicaLeadsIfNoOtherDoes() {
+        Raft slow = led();
+        node(2L).support.healthy = false;
+        node(3L).support.healthy = false;
+        fallBehind(2);
+        fallBehind(3);
+        tick(4 * ELECTION_TICKS);
+        assertThat(slow.role()).isEqualTo(RaftRole.FOLLOWER);
+
+        tick(3 * ELECTION_TICKS);
+        slow.supportChanged();
+        assertThat(slow.role()).isEqualTo(RaftRole.LEADER);
     }
 
     @Test

@@ -203,6 +203,7 @@ final class SoupNode {
                         .forwardProposals(random.nextBoolean())
                         .applyBeforeDurable(habits.applyBeforeDurable())
                         .announceCommits(random.nextBoolean())
+                        .commitAfterOwnWrite(id % 2 == 0)
                         .randomTicks(random::nextInt)
                         .build();
         HardState start =

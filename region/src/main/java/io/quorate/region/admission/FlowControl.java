@@ -4,6 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Slack;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.RegionId;
@@ -123,7 +124,8 @@ final class FlowControl {
                             reply == null
                                     || (applied == 0
                                             && !group.status().voters().contains(target.store()))
-                                    || env.clock().nanos() - advancedNanos >= STALL_NANOS;
+                                    || env.clock().nanos() - advancedNanos
+                                            >= Slack.stretch(env, STALL_NANOS);
                     Cancellation.sleep(env, RETRY_NANOS);
                 }
             }

@@ -2,6 +2,7 @@ package io.quorate.region.closed;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Slack;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.region.api.KeyRange;
@@ -78,7 +79,7 @@ public final class ClosedRecorder {
             recorded = before;
             ClosedRanges now = after(before, partsOf(round));
             if (!now.byStart().equals(before.byStart())) {
-                if (!groups.recordCommits(LOG_NANOS)) {
+                if (!groups.recordCommits(Slack.stretch(env, LOG_NANOS))) {
                     return;
                 }
                 now.write(env.disk());

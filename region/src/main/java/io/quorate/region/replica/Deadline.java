@@ -2,10 +2,16 @@ package io.quorate.region.replica;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Slack;
 
 /// When to give up, by the node's own clock.
 public record Deadline(Env env, long atNanos) {
+    /// For work that may wait for a disk or another node, and so gets [Slack].
     public static Deadline in(Env env, long nanos) {
+        return exactlyIn(env, Slack.stretch(env, nanos));
+    }
+
+    public static Deadline exactlyIn(Env env, long nanos) {
         return new Deadline(env, env.clock().nanos() + nanos);
     }
 

@@ -122,7 +122,7 @@ final class LockWaiting {
             Predicate<RegionReply> leavesLock,
             Function<LockInfo, RegionReply> blocked) {
         Env env = context.env();
-        Deadline patience = Deadline.in(env, waitMillis * NANOS_PER_MILLI);
+        Deadline patience = Deadline.exactlyIn(env, waitMillis * NANOS_PER_MILLI);
         boolean mayWait = waitMillis > 0;
         Latches.Holding latch = null;
         ByteSlice turnAt = null;

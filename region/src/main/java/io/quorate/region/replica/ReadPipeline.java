@@ -3,6 +3,7 @@ package io.quorate.region.replica;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Shortcut;
+import io.quorate.common.env.Slack;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.region.api.CommitProtocol;
@@ -159,9 +160,11 @@ final class ReadPipeline {
                 && lock.protocol() == CommitProtocol.ASYNC) {
             if (patience == null) {
                 patience =
-                        Deadline.in(
+                        Deadline.exactlyIn(
                                 context.env(),
-                                Math.min(COMMIT_WAIT_NANOS, deadline.leftNanos() / 2));
+                                Math.min(
+                                        Slack.stretch(context.env(), COMMIT_WAIT_NANOS),
+                                        deadline.leftNanos() / 2));
             }
             long leftNanos = patience.leftNanos();
             if (leftNanos <= 0 || !machine.lockRemovals().await(context.env(), lock, leftNanos)) {

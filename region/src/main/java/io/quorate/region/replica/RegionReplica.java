@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.GroupId;
@@ -241,7 +242,9 @@ public final class RegionReplica {
             return new ProposeResult.NotLeader(leader());
         }
         ProposeResult result =
-                open.group.changeMembers(term.number(), change).await(context.env(), timeoutNanos);
+                open.group
+                        .changeMembers(term.number(), change)
+                        .await(context.env(), Slack.stretch(context.env(), timeoutNanos));
         return result == null ? new ProposeResult.Undetermined() : result;
     }
 

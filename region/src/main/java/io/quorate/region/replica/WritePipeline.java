@@ -7,6 +7,7 @@ import io.quorate.common.env.Network;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
@@ -177,7 +178,7 @@ final class WritePipeline {
         }
         RegionDescriptor region = machine.descriptor();
         endingEpoch = region.epoch();
-        term.held().shutFor(SHUT_NANOS);
+        term.held().shutFor(Slack.stretch(context.env(), SHUT_NANOS));
         RegionHeader header = new RegionHeader(region.id(), region.epoch());
         List<LockInfo> rest = term.held().in(KeyRange.ALL, _ -> true);
         while (!rest.isEmpty()) {

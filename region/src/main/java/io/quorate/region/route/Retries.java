@@ -2,6 +2,7 @@ package io.quorate.region.route;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Slack;
 
 /// The pauses of one request: short at first, doubling, each cut to a random part so that clients do
 /// not come back together.
@@ -31,7 +32,9 @@ public final class Retries {
 
     /// None for work that was cancelled.
     public long leftNanos() {
-        return Cancellation.isWanted() ? 0 : Math.max(0, timeoutNanos - spentNanos());
+        return Cancellation.isWanted()
+                ? 0
+                : Math.max(0, Slack.stretch(env, timeoutNanos) - spentNanos());
     }
 
     /// False, at once, if the time is up.

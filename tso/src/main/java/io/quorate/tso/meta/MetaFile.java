@@ -30,6 +30,14 @@ final class MetaFile {
     record Saved(long index, long term, @Nullable Membership members, MetaState state) {}
 
     void save(Saved saved) throws IOException {
+        write(encode(saved));
+    }
+
+    void write(ByteWriter encoded) throws IOException {
+        file.replace(encoded);
+    }
+
+    static ByteWriter encode(Saved saved) {
         ByteWriter out = new ByteWriter(256);
         out.putInt(MAGIC);
         out.putByte(saved.state().hasClockHistory() ? VERSION : 3);
@@ -41,7 +49,7 @@ final class MetaFile {
             Membership.CODEC.write(members, out);
         }
         saved.state().write(out);
-        file.replace(out);
+        return out;
     }
 
     void delete() throws IOException {

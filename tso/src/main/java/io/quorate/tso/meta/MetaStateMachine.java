@@ -2,6 +2,7 @@ package io.quorate.tso.meta;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Disk;
 import io.quorate.raftstore.api.ClusterMap;
@@ -15,6 +16,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +33,13 @@ public final class MetaStateMachine implements StateMachine {
     private final MetaFile file;
     private final RoleListener listener;
     private final Consumer<ClusterMap> maps;
+    private final Executor saver;
+
+    /// Held while the file is written.
+    private final Semaphore fileIsFree = new Semaphore(1);
+
+    private volatile boolean isClosed;
+
     private MetaState state;
     private long appliedIndex;
     private long appliedTerm;
@@ -52,7 +62,10 @@ public final class MetaStateMachine implements StateMachine {
     /// Loads what was saved. Throws where the file is damaged.
     ///
     /// @param maps told the cluster map whenever it may have changed, before any result is
-    public MetaStateMachine(Disk disk, RoleListener listener, Consumer<ClusterMap> maps) {
+    /// @param saver runs the periodic saves, whose syncs would otherwise hold up the timestamps
+    public MetaStateMachine(
+            Disk disk, Executor saver, RoleListener listener, Consumer<ClusterMap> maps) {
+        this.saver = saver;
         this.maps = maps;
         this.file = new MetaFile(disk);
         this.listener = listener;
@@ -147,13 +160,39 @@ public final class MetaStateMachine implements StateMachine {
         maps.accept(state.map());
     }
 
+    /// Waits for a periodic save that is under way, and starts no other. For any thread.
+    public void stopSaving() {
+        isClosed = true;
+        awaitSave();
+    }
+
+    private void awaitSave() {
+        fileIsFree.acquireUninterruptibly();
+        fileIsFree.release();
+    }
+
     private void trySave() {
-        triedIndex = appliedIndex;
-        try {
-            save();
-        } catch (IOException e) {
-            log.warn("the oracle's state is not saved, its log is kept why={}", e.toString());
+        if (!fileIsFree.tryAcquire()) {
+            return;
         }
+        if (isClosed) {
+            fileIsFree.release();
+            return;
+        }
+        long index = appliedIndex;
+        triedIndex = index;
+        ByteWriter encoded =
+                MetaFile.encode(new MetaFile.Saved(index, appliedTerm, members, state));
+        saver.execute(() -> {
+            try {
+                file.write(encoded);
+                durableIndex = index;
+            } catch (IOException e) {
+                log.warn("the oracle's state is not saved, its log is kept why={}", e.toString());
+            } finally {
+                fileIsFree.release();
+            }
+        });
     }
 
     /// The state is small: it is written out at once.
@@ -169,6 +208,7 @@ public final class MetaStateMachine implements StateMachine {
 
     @Override
     public void destroy() {
+        awaitSave();
         try {
             file.delete();
         } catch (IOException e) {
@@ -179,6 +219,7 @@ public final class MetaStateMachine implements StateMachine {
     /// The file is replaced whole, so a crash leaves the old state or the new one.
     @Override
     public void install(SnapshotSource snapshot) {
+        awaitSave();
         state = MetaSnapshot.decode(snapshot);
         publish();
         appliedIndex = snapshot.index();

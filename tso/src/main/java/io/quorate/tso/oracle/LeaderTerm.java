@@ -65,11 +65,11 @@ public final class LeaderTerm implements RoleListener {
         }
     }
 
-    public Allocation allocate(int count) {
+    public Allocation allocate(int count, long slackMillis) {
         lock.lock();
         try {
             ClockReading now = clock.get();
-            Allocation allocation = allocator.allocate(count, now);
+            Allocation allocation = allocator.allocate(count, now, slackMillis);
             if (term != NOT_LEADING) {
                 sample =
                         new ClockHistory.Sample(

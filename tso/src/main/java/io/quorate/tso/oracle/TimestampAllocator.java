@@ -98,6 +98,11 @@ public final class TimestampAllocator {
 
     /// Tries to hand out `count` consecutive even values.
     public Allocation allocate(int count, ClockReading now) {
+        return allocate(count, now, 0);
+    }
+
+    /// @param slackMillis how much longer than usual it takes to raise the limit
+    public Allocation allocate(int count, ClockReading now, long slackMillis) {
         Check.that(count > 0 && count <= LOGICAL_END / 2, "a batch fits in a millisecond");
         if (term == NOT_LEADING) {
             return new Allocation.NotLeading();
@@ -108,13 +113,13 @@ public final class TimestampAllocator {
             logical = 0;
         }
         if (currentMillis > limitMillis) {
-            return new Allocation.NeedsLimit(term, currentMillis + WINDOW_MILLIS);
+            return new Allocation.NeedsLimit(term, currentMillis + WINDOW_MILLIS + slackMillis);
         }
         Timestamp first = Timestamp.of(currentMillis, logical);
         logical += 2L * count;
-        boolean extend = limitMillis - currentMillis <= EXTEND_MILLIS;
+        boolean extend = limitMillis - currentMillis <= EXTEND_MILLIS + slackMillis;
         return new Allocation.Granted(
-                term, first, extend ? currentMillis + WINDOW_MILLIS : NOT_WANTED);
+                term, first, extend ? currentMillis + WINDOW_MILLIS + slackMillis : NOT_WANTED);
     }
 
     /// Physical time as of the last allocation.

@@ -278,6 +278,7 @@ class MetaStateMachineTest {
     private MetaStateMachine newMachine() {
         return new MetaStateMachine(
                 disk,
+                Runnable::run,
                 new MetaStateMachine.RoleListener() {
                     @Override
                     public void leads(long term, long limitMillis) {

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyError;
@@ -176,7 +177,7 @@ public final class RegionCalls {
             BatchLimit limit,
             long timeoutNanos,
             BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request) {
-        long deadline = env.clock().nanos() + timeoutNanos;
+        long deadline = env.clock().nanos() + Slack.stretch(env, timeoutNanos);
         Backoff backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
         Deque<List<ByteSlice>> open =
                 new ArrayDeque<>(batches(keys, key -> key, ByteSlice::length, limit));
@@ -242,7 +243,7 @@ public final class RegionCalls {
                 long timeoutNanos,
                 BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request) {
             this.keys = keys;
-            this.deadlineNanos = env.clock().nanos() + timeoutNanos;
+            this.deadlineNanos = env.clock().nanos() + Slack.stretch(env, timeoutNanos);
             this.request = request;
         }
 

@@ -147,7 +147,7 @@ final class Prewriter {
                                 plan.primary(),
                                 plan.start(),
                                 plan.forUpdate(),
-                                plan.age().millis() + KeepAlive.FIRST_TTL_MILLIS,
+                                KeepAlive.firstTtlMillis(calls.env(), plan.age()),
                                 onePhase,
                                 maxCommit,
                                 protocol,

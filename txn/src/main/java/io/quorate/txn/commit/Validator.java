@@ -2,6 +2,7 @@ package io.quorate.txn.commit;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Slack;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
@@ -178,7 +179,7 @@ record Validator(
 
         /// Null where there is time for another try.
         private @Nullable AbortReason pause(String why) {
-            if (waitedNanos() >= RegionCalls.TIMEOUT_NANOS) {
+            if (waitedNanos() >= Slack.stretch(calls.env(), RegionCalls.TIMEOUT_NANOS)) {
                 return new AbortReason.Unreachable(why);
             }
             backoff.pause();

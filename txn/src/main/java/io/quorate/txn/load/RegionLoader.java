@@ -3,6 +3,7 @@ package io.quorate.txn.load;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.LoadPage;
@@ -74,7 +75,7 @@ public record RegionLoader(Env env, RegionClient regions, TimestampOracle oracle
     private LoadPage sendFront(
             LoadPage page, Timestamp start, boolean isShared, List<KeyValue> refused) {
         Backoff backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
-        long deadline = env.clock().nanos() + RegionCalls.TIMEOUT_NANOS;
+        long deadline = env.clock().nanos() + Slack.stretch(env, RegionCalls.TIMEOUT_NANOS);
         ByteSlice first = page.first();
         while (true) {
             LoadPage part = page.before(regions.regionOf(first).range().end());

@@ -3,6 +3,7 @@ package io.quorate.txn.lock;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Priority;
+import io.quorate.common.env.Slack;
 import io.quorate.common.internal.StripedLock;
 import io.quorate.common.internal.StripedLock.Stripe;
 import io.quorate.region.api.KeyError;
@@ -47,6 +48,11 @@ public final class KeepAlive {
         this.env = calls.env();
     }
 
+    /// The TTL of a lock that is taken now, counted from its transaction's start.
+    public static long firstTtlMillis(Env env, TransactionAge age) {
+        return age.millis() + Slack.stretchMillis(env, FIRST_TTL_MILLIS);
+    }
+
     private record Watched(TransactionAge age, ByteSlice primary, long nextBeatNanos) {
         Timestamp start() {
             return age.start();
@@ -60,7 +66,7 @@ public final class KeepAlive {
     /// Keeps the transaction alive from now on until [#forget]. Does nothing if it is watched already.
     public void watch(TransactionAge age, ByteSlice primary) {
         boolean startTask;
-        long first = env.clock().nanos() + FIRST_BEAT_NANOS;
+        long first = env.clock().nanos() + Slack.stretch(env, FIRST_BEAT_NANOS);
         try (Stripe<SortedMap<Timestamp, Watched>> stripe = watched.lock(age.start().value())) {
             stripe.part().putIfAbsent(age.start(), new Watched(age, primary, first));
             startTask = !running.get() && !running.getAndSet(true);
@@ -99,7 +105,7 @@ public final class KeepAlive {
                     return entry;
                 }
                 due.add(entry);
-                return entry.beatingAt(now + BEAT_NANOS);
+                return entry.beatingAt(now + BEAT_NANOS + Slack.nanos(env));
             });
         });
         return due;
@@ -117,7 +123,7 @@ public final class KeepAlive {
     }
 
     private void beat(Watched transaction) {
-        long ttlMillis = transaction.age().millis() + TTL_MILLIS;
+        long ttlMillis = firstTtlMillis(env, transaction.age()) + TTL_MILLIS - FIRST_TTL_MILLIS;
         SendResult sent =
                 calls.send(
                         transaction.primary(),

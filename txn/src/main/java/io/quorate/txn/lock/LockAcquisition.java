@@ -201,7 +201,7 @@ final class LockAcquisition {
                                 primary,
                                 request.start(),
                                 part.forUpdate(),
-                                request.age().millis() + KeepAlive.FIRST_TTL_MILLIS,
+                                KeepAlive.firstTtlMillis(calls.env(), request.age()),
                                 part.waitMillis(),
                                 request.refusesRows(),
                                 part.aim() == Aim.NEWEST,

@@ -97,6 +97,18 @@ public final class LockResolver {
                             new Question(
                                     primary, start, Timestamp.ZERO, oracle.next(), true, false));
         }
+        return outcomeOf(primary, asked);
+    }
+
+    /// Decides a transaction as if its locks had expired, which is safe at any time. For the node on whose behalf it runs.
+    public TransactionManager.Outcome forceOutcome(ByteSlice primary, Timestamp start) {
+        return outcomeOf(
+                primary,
+                askPrimary(
+                        new Question(primary, start, Timestamp.ZERO, Timestamp.MAX, true, false)));
+    }
+
+    private static TransactionManager.Outcome outcomeOf(ByteSlice primary, StatusAnswer asked) {
         return switch (asked) {
             case StatusAnswer.Decided(Decision.Committed _) -> TransactionManager.Outcome.COMMITTED;
             case StatusAnswer.Decided _, StatusAnswer.PessimisticLockGone() ->

@@ -2,6 +2,7 @@ package io.quorate.txn.lock;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.LockInfo;
@@ -96,9 +97,12 @@ public final class LockWait implements AutoCloseable {
         if (timeoutMillis > 0 && waitedMillis >= timeoutMillis) {
             throw notAvailable(lock, "lock_timeout (" + timeoutMillis + " ms) passed");
         }
+        // A waiter is out of the queue between slices, so a slice has to outlast a slow commit.
+        long slackMillis = 2 * Slack.millis(env);
         if (isEager || !isFirst) {
             registered = true;
-            List<Timestamp> circle = detector.waits(waiter, yields, lock.holders(), EDGE_MILLIS);
+            List<Timestamp> circle =
+                    detector.waits(waiter, yields, lock.holders(), EDGE_MILLIS + 2 * slackMillis);
             if (!circle.isEmpty()) {
                 registered = false;
                 throw deadlock(circle);
@@ -108,6 +112,7 @@ public final class LockWait implements AutoCloseable {
                 isEager
                         ? Math.clamp(waitedMillis / 2, EAGER_SLICE_MILLIS, SLICE_MILLIS_MAX)
                         : Math.clamp(waitedMillis, FIRST_SLICE_MILLIS, SLICE_MILLIS_MAX);
+        sliceMillis += slackMillis;
         return timeoutMillis == 0
                 ? sliceMillis
                 : Math.max(1, Math.min(sliceMillis, timeoutMillis - waitedMillis));

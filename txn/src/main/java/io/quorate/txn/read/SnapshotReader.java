@@ -6,6 +6,7 @@ import io.quorate.common.env.Demotion;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
@@ -710,7 +711,8 @@ public final class SnapshotReader {
         }
 
         void forLock(LockInfo met, String why) {
-            if (calls.env().clock().nanos() - began >= LOCK_PATIENCE_NANOS) {
+            if (calls.env().clock().nanos() - began
+                    >= Slack.stretch(calls.env(), LOCK_PATIENCE_NANOS)) {
                 throw new QuorateException(
                                 ErrorCode.CANNOT_CONNECT_NOW,
                                 "a row lock cannot be resolved: " + why)

@@ -3,6 +3,7 @@ package io.quorate.txn.read;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Slack;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient.SendResult;
@@ -29,7 +30,7 @@ public record VersionReader(RegionCalls calls, LockResolver resolver) {
         ByteSlice key = query.range().start();
         Backoff backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
         List<Timestamp> passedOver = new ArrayList<>();
-        long deadline = env.clock().nanos() + RegionCalls.TIMEOUT_NANOS;
+        long deadline = env.clock().nanos() + Slack.stretch(env, RegionCalls.TIMEOUT_NANOS);
         while (true) {
             List<Timestamp> resolved = List.copyOf(passedOver);
             String why;
@@ -53,7 +54,7 @@ public record VersionReader(RegionCalls calls, LockResolver resolver) {
                 case SendResult.Unknown(String reason) -> why = reason;
             }
             if (why == null) {
-                deadline = env.clock().nanos() + RegionCalls.TIMEOUT_NANOS;
+                deadline = env.clock().nanos() + Slack.stretch(env, RegionCalls.TIMEOUT_NANOS);
             } else if (env.clock().nanos() - deadline >= 0) {
                 throw RegionCalls.unavailable(key, why);
             } else {

@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -175,6 +176,7 @@ public final class Sequences {
                                 slot -> own(slot, sequence, asked) ? asOwner.apply(slot) : null);
             }
             if (values != null) {
+                known.usedNanos = env.clock().nanos();
                 return values;
             }
             Cancellation.check();
@@ -186,7 +188,12 @@ public final class Sequences {
         var request =
                 new SequenceWire.Request(
                         sequence.counter(), owner.epoch(), Progression.of(sequence), count, peeks);
-        if (env.network().call(owner.node(), SequenceWire.SERVICE, request, CALL_NANOS)
+        if (env.network()
+                        .call(
+                                owner.node(),
+                                SequenceWire.SERVICE,
+                                request,
+                                Slack.shortenIfSilent(env, owner.node(), CALL_NANOS))
                 instanceof CallResult.Answered<SequenceWire.Reply>(SequenceWire.Reply reply)) {
             store.noteWrite(reply.logged());
             return reply.values();
@@ -259,7 +266,8 @@ public final class Sequences {
     private void releaseIdle() {
         while (!stopped) {
             slots.forEach((oid, slot) -> {
-                if (!stopped && env.clock().nanos() - slot.usedNanos > IDLE_NANOS) {
+                if (!stopped
+                        && env.clock().nanos() - slot.usedNanos > Slack.stretch(env, IDLE_NANOS)) {
                     evict(oid);
                 }
             });

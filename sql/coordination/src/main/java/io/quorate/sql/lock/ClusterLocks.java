@@ -79,7 +79,7 @@ public final class ClusterLocks {
 
     private Part newPart(LockSpace space) {
         return new Part(
-                new LockHost(space, env.clock(), authority, node -> wake(node, space)),
+                new LockHost(space, env, authority, node -> wake(node, space)),
                 new LockClient(env, space, this::send));
     }
 

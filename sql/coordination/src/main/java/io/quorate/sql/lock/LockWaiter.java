@@ -2,6 +2,7 @@ package io.quorate.sql.lock;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.lock.node.LocalClaim;
@@ -91,7 +92,8 @@ final class LockWaiter implements AutoCloseable {
 
     private void checkDeadlock(LocalClaim request, List<Blocker> blockers, LockClient client) {
         isRegistered = true;
-        switch (cluster.waitGraph().waits(waiter, blockers, EDGE_MILLIS)) {
+        switch (cluster.waitGraph()
+                .waits(waiter, blockers, Slack.stretchMillis(cluster.env(), EDGE_MILLIS))) {
             case Verdict.KeepWaiting() -> {}
             case Verdict.Overtake() -> client.overtake(request);
             case Verdict.Deadlock(List<Waiter> cycle) -> {

@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
@@ -46,7 +47,7 @@ final class NotificationLog {
     private static final byte PREFIX = 'n';
     private static final int VERSION = 1;
 
-    /// How long a commit may take, plus a second for each [#BYTES_PER_SECOND] that it writes.
+    /// How long a commit may take, plus a second for each [#BYTES_PER_SECOND] that it writes, and [Slack].
     private static final long COMMIT_MILLIS = 15_000;
 
     /// How long a commit may take without a marker, plus the same seconds.
@@ -81,7 +82,7 @@ final class NotificationLog {
         ByteSlice value = encode(database, sent);
         Timestamp now = oracle.next();
         long seconds = (transaction.requestBytes() + value.length()) / BYTES_PER_SECOND;
-        Timestamp deadline = plus(now, COMMIT_MILLIS + seconds * 1000);
+        Timestamp deadline = plus(now, Slack.stretchMillis(env, COMMIT_MILLIS) + seconds * 1000);
         transaction.put(key(deadline, now.value()), value);
         return new Limit(deadline, now.value());
     }

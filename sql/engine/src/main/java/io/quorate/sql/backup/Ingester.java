@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Priority;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
@@ -26,7 +27,7 @@ record Ingester(Env env, RegionClient regions) {
     }
 
     private void send(VersionPage page, Timestamp start, Timestamp sent) {
-        long deadline = env.clock().nanos() + TIMEOUT_NANOS;
+        long deadline = env.clock().nanos() + Slack.stretch(env, TIMEOUT_NANOS);
         VersionPage rest = page;
         while (!rest.isEmpty()) {
             KeyRange keys = keysOf(rest);
@@ -47,7 +48,7 @@ record Ingester(Env env, RegionClient regions) {
                             fits || end == null
                                     ? VersionPage.EMPTY
                                     : within(rest, new KeyRange(end, null));
-                    deadline = env.clock().nanos() + TIMEOUT_NANOS;
+                    deadline = env.clock().nanos() + Slack.stretch(env, TIMEOUT_NANOS);
                     continue;
                 }
                 case SendResult.Regroup() -> why = "the region's range changed";

@@ -6,6 +6,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Clock;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
@@ -79,6 +80,7 @@ final class DelegateRun {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
+    private final Env env;
     private final Clock clock;
     private final LeafTransactions leaves;
     private final KeyLeaders leaders;
@@ -125,6 +127,7 @@ final class DelegateRun {
                 request.scope() instanceof InLeaf && ClusterFeature.LEAF_TABLE_LOCKS.isActive(env)
                         ? new LinkedHashSet<>()
                         : null;
+        this.env = env;
         clock = env.clock();
         node = env.node();
         parts = delegate.parts();
@@ -413,7 +416,13 @@ final class DelegateRun {
                 running.putReceipt(ForwardWire.encode(reply(success, null, Timestamp.ZERO)));
             }
             parts.attend(() -> {
-                parts.cancels().limit(Math.max(1, arrivedNanos + COMMIT_NANOS - clock.nanos()));
+                parts.cancels()
+                        .limit(
+                                Math.max(
+                                        1,
+                                        arrivedNanos
+                                                + Slack.stretch(env, COMMIT_NANOS)
+                                                - clock.nanos()));
                 return parts.runner().commit();
             });
             keepUsage();

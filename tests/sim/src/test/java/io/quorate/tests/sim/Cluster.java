@@ -88,6 +88,7 @@ public final class Cluster {
     private final Map<NodeId, RegionStore> stores = new TreeMap<>();
     private boolean collects = true;
     private int tickMillis = 50;
+    private int segmentBytes = 64 << 10;
     private UnaryOperator<Env> envs = UnaryOperator.identity();
 
     /// The map that each node begins with; a spare machine has none until it is admitted.
@@ -158,6 +159,11 @@ public final class Cluster {
     /// Slower Raft ticks make long runs cheaper. To be called before the world runs.
     public void tickEvery(int millis) {
         tickMillis = millis;
+    }
+
+    /// Replaces the tiny log segments. To be called before the world runs.
+    public void logInSegmentsOf(int bytes) {
+        segmentBytes = bytes;
     }
 
     /// Replaces the tiny caches and flushes that the seed chose. To be called before the world runs.
@@ -443,7 +449,7 @@ public final class Cluster {
         RaftStoreConfig config =
                 RaftStoreConfig.standard(CLUSTER_ID)
                         .withTicks(tickMillis, 10, 2)
-                        .withSegments(64 << 10, 16 << 10)
+                        .withSegments(segmentBytes, 16 << 10)
                         .withSnapshots(snapshots)
                         .withProcessors(1 + env.random().nextInt(16))
                         .withFaults(switches.log());

@@ -1,7 +1,8 @@
 package io.quorate.sql.lock.host;
 
-import io.quorate.common.env.Clock;
+import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Slack;
 import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.rpc.LockSync;
 import io.quorate.sql.lock.rpc.LockSync.Reply;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// No mutex is held during replication.
 public final class LockHost {
     private final LockSpace space;
-    private final Clock clock;
+    private final Env env;
     private final LockAuthority authority;
     private final Consumer<NodeId> wake;
     private final ReentrantLock lock = new ReentrantLock();
@@ -37,9 +38,9 @@ public final class LockHost {
     public record Leases(List<Lease> current, Timestamp endedBy) {}
 
     /// @param wake tells a node to report soon
-    public LockHost(LockSpace space, Clock clock, LockAuthority authority, Consumer<NodeId> wake) {
+    public LockHost(LockSpace space, Env env, LockAuthority authority, Consumer<NodeId> wake) {
         this.space = space;
-        this.clock = clock;
+        this.env = env;
         this.authority = authority;
         this.wake = wake;
     }
@@ -123,7 +124,7 @@ public final class LockHost {
     }
 
     private LockTable.Now now(Reading reading) {
-        return new LockTable.Now(reading.time(), clock.nanos());
+        return new LockTable.Now(reading.time(), env.clock().nanos(), 2 * Slack.nanos(env));
     }
 
     /// Null if the leases cannot be read, or the term is over.

@@ -58,7 +58,13 @@ final class LockTable {
     private Timestamp endedBy;
 
     /// A moment by the oracle and by the host's clock.
-    record Now(Timestamp time, long nanos) {}
+    ///
+    /// @param slackNanos how much longer a live node may be silent, since its report can wait for a slow write
+    record Now(Timestamp time, long nanos, long slackNanos) {
+        Now(Timestamp time, long nanos) {
+            this(time, nanos, 0);
+        }
+    }
 
     /// @param inherited the leases of earlier terms; none was renewed after `now`
     LockTable(LockSpace space, long term, List<Lease> inherited, Now now) {
@@ -140,7 +146,7 @@ final class LockTable {
     }
 
     private boolean hasExpired(Member member, Now now) {
-        long silentNanos = now.nanos() - member.renewedNanos;
+        long silentNanos = now.nanos() - member.renewedNanos - now.slackNanos();
         if (!member.isSuspected && silentNanos > space.leaseNanos() / 2) {
             member.isSuspected = true;
             member.suspectedNanos = now.nanos();

@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.lock.model.Claim;
@@ -141,7 +142,8 @@ public final class LockClient {
         flush();
         Cancellation.check();
         long now = env.clock().nanos();
-        if (Math.min(now - waitingSinceNanos, now - answeredNanos) > PATIENCE_NANOS) {
+        if (Math.min(now - waitingSinceNanos, now - answeredNanos)
+                > Slack.stretch(env, PATIENCE_NANOS)) {
             throw unreachable();
         }
     }
@@ -192,7 +194,7 @@ public final class LockClient {
 
     private void retry(long sinceNanos, int attempt) {
         Cancellation.check();
-        if (env.clock().nanos() - sinceNanos > PATIENCE_NANOS) {
+        if (env.clock().nanos() - sinceNanos > Slack.stretch(env, PATIENCE_NANOS)) {
             throw unreachable();
         }
         // Being revoked, joining and reporting follow each other without a pause.

@@ -322,11 +322,12 @@ final class NodeClaims {
         });
     }
 
-    /// Ends an advisory lease that was not renewed in time, before the host can.
+    /// Ends an advisory lease that was not renewed in time, before the host can. One without claims has nothing to lose, and
+    /// on slow disks a new lease is already that old.
     void expireAdvisoryLease() {
         if (space == LockSpace.ADVISORY) {
             run(() -> {
-                if (lease != null && !lease.isTrusted(clock.bootNanos())) {
+                if (lease != null && !claims.isEmpty() && !lease.isTrusted(clock.bootNanos())) {
                     loseLease();
                 }
             });

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.StripedLock;
 import io.quorate.common.internal.StripedLock.Stripe;
@@ -67,7 +68,7 @@ public final class SchemaLeases {
     /// The last timestamp that a delegate drew for this node.
     private final AtomicReference<Timestamp> drawnElsewhere = new AtomicReference<>(Timestamp.ZERO);
 
-    private record Renewal(long version, Timestamp until, long askedNanos) {}
+    private record Renewal(long version, Timestamp until, long trustedUntilNanos) {}
 
     /// A commit that may still happen at or before `limit`, under the lease on `version`.
     private record Commit(long version, Timestamp limit) {}
@@ -147,16 +148,31 @@ public final class SchemaLeases {
         if (!(meta.renewSchemaLease(version) instanceof ClusterMeta.SchemaLease.Granted granted)) {
             return false;
         }
+        long trustedUntilNanos = trustedUntil(granted.until(), askedNanos);
         return update(() -> {
             Timestamp until = leases.merge(version, granted.until(), Timestamp::max);
             if (version >= newest.version()) {
-                newest = new Renewal(version, until, askedNanos);
+                newest = new Renewal(version, until, trustedUntilNanos);
             }
             lock.forEach(commits ->
                     commits.values().removeIf(commit -> oracle.lastSeen().isAfter(commit.limit())));
             moveCommits();
             return true;
         });
+    }
+
+    /// A slow cluster grants longer leases. A fresh timestamp tells how much of one is left; a new leader of the oracle may then
+    /// move time further ahead too.
+    private long trustedUntil(Timestamp until, long askedNanos) {
+        long trustedNanos = TRUSTED_NANOS;
+        long slackNanos = Slack.nanos(env);
+        if (slackNanos > 0) {
+            long spentNanos = env.clock().nanos() - askedNanos;
+            long leftNanos = (until.millis() - oracle.next().millis()) * 1_000_000;
+            trustedNanos =
+                    Math.max(trustedNanos, spentNanos + leftNanos - TRUSTED_NANOS - slackNanos);
+        }
+        return askedNanos + trustedNanos;
     }
 
     /// Whether the catalog is the current one, and leased at every timestamp that this node has drawn.
@@ -166,9 +182,10 @@ public final class SchemaLeases {
         Catalog now = current;
         return now != null
                 && now.version() == catalog.version()
+                && renewal.version() >= 0
                 && renewal.version() <= catalog.version()
                 && !oracle.lastSeen().isAfter(renewal.until())
-                && env.clock().nanos() - renewal.askedNanos() < TRUSTED_NANOS;
+                && env.clock().nanos() - renewal.trustedUntilNanos() < 0;
     }
 
     /// Whether the catalog is the current one and leased at this moment, for a read that had no timestamp. Asks the oracle

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
@@ -279,7 +280,8 @@ public final class RegionAdmin {
         List<Move> left = new ArrayList<>(moves);
         left.forEach(this::ask);
         left.removeIf(this::isDone);
-        while (!left.isEmpty() && env.clock().nanos() - beginNanos < patienceNanos) {
+        while (!left.isEmpty()
+                && env.clock().nanos() - beginNanos < Slack.stretch(env, patienceNanos)) {
             Cancellation.check();
             Cancellation.sleep(env, PAUSE_NANOS);
             left.forEach(this::ask);
@@ -321,7 +323,7 @@ public final class RegionAdmin {
         long beginNanos = env.clock().nanos();
         List<RegionLocation> found = client.askLeadersOf(range);
         while (found.stream().anyMatch(each -> each.leader() == null)
-                && env.clock().nanos() - beginNanos < MOVE_NANOS) {
+                && env.clock().nanos() - beginNanos < Slack.stretch(env, MOVE_NANOS)) {
             Cancellation.check();
             Cancellation.sleep(env, PAUSE_NANOS);
             found = client.askLeadersOf(range);

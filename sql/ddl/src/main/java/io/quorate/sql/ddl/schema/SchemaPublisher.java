@@ -1,6 +1,7 @@
 package io.quorate.sql.ddl.schema;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
@@ -131,7 +132,8 @@ public final class SchemaPublisher {
                 return;
             } catch (QuorateException error) {
                 if (error.code() != ErrorCode.LOCK_NOT_AVAILABLE
-                        || manager.env().clock().nanos() - began > WAIT_NANOS_MIN) {
+                        || manager.env().clock().nanos() - began
+                                > Slack.stretch(manager.env(), WAIT_NANOS_MIN)) {
                     throw error;
                 }
             }
@@ -148,6 +150,9 @@ public final class SchemaPublisher {
         long millis = lockTimeoutMillis.getAsLong();
         manager.awaitEveryoneAt(
                 version,
-                millis == 0 ? Long.MAX_VALUE : Math.max(WAIT_NANOS_MIN, millis * 1_000_000));
+                millis == 0
+                        ? Long.MAX_VALUE
+                        : Math.max(
+                                Slack.stretch(manager.env(), WAIT_NANOS_MIN), millis * 1_000_000));
     }
 }
