@@ -84,10 +84,9 @@ public final class ObjectRestore {
         // A copy must not show rows to a role that has lost its access to them. A whole schema is
         // closed instead of its objects, since views and functions must keep their owners.
         boolean isPrivate =
-                roles.warnIfAccessChanged(
-                        Stream.concat(
-                                set.objects().stream(),
-                                set.schemas().stream().map(RestoreSet.WholeSchema::old)));
+                !keepsIds
+                        && roles.warnIfAccessChanged(
+                                Stream.concat(set.objects().stream(), set.sourceSchemas()));
         Map<Long, Long> schemaOids = schemas.put(set, keepsIds, isPrivate);
         RestoredForeignKeys foreignKeys =
                 new RestoredForeignKeys(source, set.members().keySet(), session);

@@ -12,9 +12,11 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.parse.ast.QualifiedName;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -113,6 +115,17 @@ public final class RestoreSet {
 
     Collection<WholeSchema> schemas() {
         return schemas.values();
+    }
+
+    /// The selected schemas, and those from which they bring partitions and inheritors.
+    Stream<NamespaceDescriptor> sourceSchemas() {
+        Set<String> names = new HashSet<>(schemas.keySet());
+        for (Member member : members.values()) {
+            if (schemas.containsKey(member.root().table().schema())) {
+                names.add(member.table().schema());
+            }
+        }
+        return past.namespaces().stream().filter(each -> names.contains(each.name()));
     }
 
     /// The name of the schema that gets an object other than a table.

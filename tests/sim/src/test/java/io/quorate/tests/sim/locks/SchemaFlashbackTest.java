@@ -160,6 +160,62 @@ class SchemaFlashbackTest {
         assertThat(second.ask(ShopSchema.INSERT)).isEqualTo("t");
     }
 
+    @Test
+    void aDroppedDatabaseKeepsItsGrantsAndSlots() {
+        admin.run("CREATE ROLE app; CREATE DATABASE d OWNER app");
+        Session first = connect("d");
+        first.run(
+                "GRANT CREATE ON SCHEMA public TO app; CREATE TABLE t (v int); CREATE PUBLICATION p FOR TABLE t");
+        first.run(
+                "SELECT pg_create_logical_replication_slot('s', 'pgoutput'); INSERT INTO t VALUES (1)");
+        first.close();
+        String rights = "SELECT datdba::regrole::text, datacl FROM pg_database WHERE datname = 'd'";
+        String before = other.ask(rights);
+        admin.run("DROP DATABASE d; FLASHBACK DATABASE d TO BEFORE DROP");
+        assertThat(other.ask(rights)).isEqualTo(before);
+
+        String inserts =
+                """
+                INSERT INTO t VALUES (2); \
+                SELECT count(*) FROM pg_logical_slot_peek_binary_changes('s', NULL, NULL, 'proto_version', '1', 'publication_names', 'p')
+                WHERE get_byte(data, 0) = ascii('I')
+                """;
+        Session second = connect("d");
+        assertThat(second.ask(inserts)).isEqualTo("2");
+        second.close();
+
+        admin.run("DROP DATABASE d");
+        database.world.runFor(Duration.ofSeconds(3));
+        admin.run("FLASHBACK DATABASE d TO BEFORE DROP");
+        Session third = connect("d");
+        assertThat(third.ask(inserts)).isEqualTo("ERROR 42704");
+        third.run("SELECT pg_create_logical_replication_slot('s', 'pgoutput')");
+        assertThat(third.ask(inserts)).isEqualTo("1");
+    }
+
+    @Test
+    void aCopyShowsNoRowsOfAPartitionInAClosedSchema() {
+        admin.run(
+                "CREATE ROLE ann; CREATE SCHEMA s; CREATE SCHEMA hidden; GRANT USAGE ON SCHEMA s, hidden TO ann");
+        admin.run(
+                "CREATE TABLE s.t (k int) PARTITION BY LIST (k); CREATE TABLE hidden.p PARTITION OF s.t DEFAULT; GRANT SELECT ON hidden.p TO ann");
+        String time = admin.ask("SELECT txid_current()");
+        admin.run(
+                "REVOKE ALL ON SCHEMA hidden FROM ann; FLASHBACK SCHEMA s AS OF SYSTEM TIME "
+                        + time
+                        + " RENAME TO c");
+        assertThat(other.ask("SET ROLE ann; TABLE c.p")).isEqualTo("ERROR 42501");
+    }
+
+    @Test
+    void anEarlierDropOfTheSameNameCanBeUndone() {
+        String undo = "FLASHBACK SCHEMA public TO BEFORE DROP";
+        admin.run(
+                "CREATE TABLE t AS SELECT 1"
+                        + "; DROP SCHEMA public CASCADE; CREATE SCHEMA public".repeat(2));
+        assertThat(other.ask(undo + " RENAME TO later; " + undo + "; TABLE t")).isEqualTo("1");
+    }
+
     private Session connect(String name) {
         return database.connect(Cluster.NODES.getLast(), name);
     }
