@@ -11,7 +11,6 @@ import io.quorate.sql.feed.output.Decoder;
 import io.quorate.sql.feed.output.OutputOptions;
 import io.quorate.sql.feed.output.SlotStream;
 import io.quorate.sql.feed.slot.Slot;
-import io.quorate.sql.feed.slot.SlotPositions;
 import io.quorate.sql.feed.slot.SlotStatistics;
 import io.quorate.sql.internal.replication.ReplicationSession.Reply;
 import io.quorate.sql.parse.ast.Option;
@@ -114,8 +113,7 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
                         Long.toString(
                                 membership == null ? 0 : membership.map().id() & Long.MAX_VALUE),
                         1L,
-                        UnsignedText.formatLsn(
-                                new SlotPositions(services.slots(), services.changeLog()).end()),
+                        UnsignedText.formatLsn(services.changeLog().current()),
                         session.schema().database().name()),
                 null);
     }

@@ -5,7 +5,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.statistics.UsageCounter;
-import io.quorate.sql.feed.slot.SlotPositions;
 import io.quorate.sql.session.replication.SlotFunctions;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.SnapshotNames;
@@ -52,8 +51,7 @@ public final class CatalogCalls {
                                     session.format())
                             : null;
             case "inet_client_port" -> peer != null ? Long.valueOf(peer.getPort()) : null;
-            case "pg_current_wal_lsn" ->
-                    new SlotPositions(services.slots(), services.changeLog()).end();
+            case "pg_current_wal_lsn" -> services.changeLog().current();
             case "pg_logical_emit_message" -> slots.emit(arguments);
             case "pg_create_logical_replication_slot",
                     "pg_drop_replication_slot",

@@ -95,7 +95,6 @@ public record SlotViews(SlotPositions positions) {
         if (byUser.isEmpty()) {
             return;
         }
-        long end = positions.end();
         for (SessionActivity session : context.sessions().get()) {
             Slot slot = byUser.get(session.processId());
             if (slot != null
@@ -104,14 +103,12 @@ public record SlotViews(SlotPositions positions) {
                             .stripLeading()
                             .toUpperCase(Locale.ROOT)
                             .startsWith(STREAMING)) {
-                stream(session, slot, end, context, rows.row());
+                stream(session, slot, context, rows.row());
             }
         }
     }
 
-    /// @param end of the log. Keepalives pass it, but no position is shown beyond it
-    private void stream(
-            SessionActivity session, Slot slot, long end, SystemContext context, RowSet.Row row) {
+    private void stream(SessionActivity session, Slot slot, SystemContext context, RowSet.Row row) {
         RoleDescriptor role = RoleDirectory.find(context.privileges(), session.user());
         row.set("pid", session.processId())
                 .set("usesysid", role == null ? null : Long.valueOf(role.oid()))
@@ -122,13 +119,13 @@ public record SlotViews(SlotPositions positions) {
         }
         row.set("backend_start", session.startMicros())
                 .set("state", "streaming")
-                .set("sent_lsn", Math.min(slot.sent(), end))
+                .set("sent_lsn", slot.sent())
                 .set("sync_priority", 0)
                 .set("sync_state", "async");
         SlotStatistics.Feedback feedback = statisticsOf(slot).feedback();
         progress("flush", slot, slot.confirmed(), row);
-        progress("write", slot, feedback == null ? 0 : Math.min(feedback.written(), end), row);
-        progress("replay", slot, feedback == null ? 0 : Math.min(feedback.applied(), end), row);
+        progress("write", slot, feedback == null ? 0 : feedback.written(), row);
+        progress("replay", slot, feedback == null ? 0 : feedback.applied(), row);
         if (feedback != null) {
             row.set("reply_time", feedback.replyMicros());
         }

@@ -167,45 +167,6 @@ public final class ChangeLog {
         return new LogReader(transactions, database, from, restart);
     }
 
-    /// The end of a database's last transaction between two positions; `from` if there is none. A binary search over time.
-    ///
-    /// @param limit [readable][#readable]
-    public long endOfLast(long database, long from, long limit) {
-        long emptyFromMillis = Lsn.millisOf(limit);
-        Long any = anyCommitMillis(database, Lsn.millisOf(from), emptyFromMillis);
-        if (any == null) {
-            return from;
-        }
-        long lastMillis = any;
-        while (lastMillis + 1 < emptyFromMillis) {
-            long middle = (lastMillis + 1 + emptyFromMillis) / 2;
-            Long later = anyCommitMillis(database, middle, emptyFromMillis);
-            if (later == null) {
-                emptyFromMillis = middle;
-            } else {
-                lastMillis = later;
-            }
-        }
-        return Math.max(from, committedIn(database, lastMillis).getLast().endLsn());
-    }
-
-    private @Nullable Long anyCommitMillis(long database, long fromMillis, long untilMillis) {
-        VersionQuery query =
-                fromMillis < untilMillis
-                        ? LogReader.queryOf(database, fromMillis, untilMillis, 1)
-                        : null;
-        while (query != null) {
-            Cancellation.check();
-            VersionQuery.Result result = transactions.export(query);
-            VersionPage.Cursor found = result.page().cursor();
-            if (found.next()) {
-                return Lsn.millisOfCommit(found.commit());
-            }
-            query = result.rest();
-        }
-        return null;
-    }
-
     private List<LoggedTransaction> committedIn(long database, long millis) {
         return Check.present(
                 reader(database, Lsn.of(millis), () -> 0).next(Lsn.of(millis + 1)),

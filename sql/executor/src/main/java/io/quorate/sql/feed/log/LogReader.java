@@ -110,8 +110,8 @@ public final class LogReader {
         return limit;
     }
 
-    /// Asks for the heads that were committed in a span of time.
-    static VersionQuery queryOf(long database, long fromMillis, long untilMillis, int pageBytes) {
+    /// Null if it is too much.
+    private @Nullable List<Version> read(long fromMillis, long untilMillis) {
         KeyRange heads =
                 new KeyRange(
                         LogKeys.head(database, LogKeys.epochOf(fromMillis), 0),
@@ -119,13 +119,13 @@ public final class LogReader {
                                 database,
                                 LogKeys.epochOf(untilMillis) + LogKeys.EPOCHS_AHEAD_MAX + 1,
                                 0));
-        return new VersionQuery(
-                heads, Timestamp.of(fromMillis, 0), Timestamp.of(untilMillis, 0), false, pageBytes);
-    }
-
-    /// Null if it is too much.
-    private @Nullable List<Version> read(long fromMillis, long untilMillis) {
-        VersionQuery query = queryOf(database, fromMillis, untilMillis, PAGE_BYTES);
+        VersionQuery query =
+                new VersionQuery(
+                        heads,
+                        Timestamp.of(fromMillis, 0),
+                        Timestamp.of(untilMillis, 0),
+                        false,
+                        PAGE_BYTES);
         List<Version> versions = new ArrayList<>();
         batchBytes = 0;
         while (query != null) {

@@ -251,7 +251,7 @@ final class ChangeFeedRun {
             sql.execute("SELECT pg_replication_slot_advance('feed', pg_current_wal_lsn())");
         }
         long now = (Long) sql.execute("SELECT pg_current_wal_lsn()").getFirst()[0];
-        return follow(node, random.between(position, Math.max(position, now) + Lsn.of(1_000)));
+        return follow(node, random.between(position, now + Lsn.of(1_000)));
     }
 
     private boolean follow(Cluster.Node node, long until) {

@@ -34,8 +34,6 @@ class ReplicationSlotsTest {
             """;
     private static final String TAKE_MESSAGES =
             KINDS.replace("peek", "get").replace("'p')", "'p', 'messages', 'on')");
-    private static final String LAG_BYTES =
-            "SELECT (pg_current_wal_lsn() - confirmed_flush_lsn)::bigint FROM pg_replication_slots";
 
     private final SimWorld world = new SimWorld(1);
     private final SimRandom random = world.random("test");
@@ -239,14 +237,12 @@ class ReplicationSlotsTest {
                     assertThat(run(STATUS))
                             .as("time without changes does not count")
                             .isEqualTo("reserved");
-                    assertThat(run(LAG_BYTES)).isEqualTo(0L);
                     assertThat(gauge("slot_lag_seconds")).isZero();
 
                     run("INSERT INTO t VALUES (repeat('x', 100000))", "DROP TABLE t");
                     sleep(5);
                     assertThat(run(KINDS)).isEqualTo("BRIC");
                     assertThat(hasKeys("rc")).isTrue();
-                    assertThat((Long) run(LAG_BYTES)).isPositive();
                     assertThat(gauge("slot_lag_seconds")).isBetween(3L, 6L);
                     assertThat(gauge("slot_keep_time_used_percent")).isBetween(37L, 87L);
                     assertThat(gauge("slots_lost")).isZero();
@@ -306,6 +302,24 @@ class ReplicationSlotsTest {
     }
 
     @Test
+    void theCurrentPositionFollowsTheClock() {
+        world.run(
+                world.env(),
+                () -> {
+                    String current = "SELECT pg_current_wal_lsn()";
+                    run(CREATE, CREATE.replace("'s'", "'later'"));
+                    long before = (Long) run(current);
+                    assertThat((Long) run("SELECT pg_drop_replication_slot('later')", current))
+                            .isGreaterThan(before);
+                    sleep(2);
+                    assertThat(
+                                    run(
+                                            "SELECT floor((pg_current_wal_lsn() - confirmed_flush_lsn) / 2097152000)::bigint FROM pg_replication_slots"))
+                            .isEqualTo(2L);
+                });
+    }
+
+    @Test
     void messagesArriveOnceWithOrBesideTheirTransaction() {
         world.run(world.env(), this::emitMessages);
     }
@@ -334,7 +348,8 @@ class ReplicationSlotsTest {
         assertThat(run(TAKE_MESSAGES)).isEqualTo("M" + "BMRIC" + "BMC" + "BMC");
 
         Object first = run("BEGIN READ ONLY", "SELECT " + beside + "::text");
-        assertThat(run("SELECT " + beside)).isEqualTo(run("SELECT pg_current_wal_lsn()"));
+        assertThat((Long) run("SELECT " + beside))
+                .isLessThan((Long) run("SELECT pg_current_wal_lsn()"));
         assertThat(run(TAKE_MESSAGES.replace("'s', NULL", "'s', '" + first + "'"))).isEqualTo("M");
         assertThat(run(TAKE_MESSAGES)).isEqualTo("M");
         assertThat(after("SET TRANSACTION READ ONLY; SELECT " + inside)).isEqualTo("25006");
@@ -365,7 +380,7 @@ class ReplicationSlotsTest {
         String view =
                 """
                 SELECT concat_ws(' ', backend_type, write_lag > '1s', flush_lag > '1s', replay_lag > '1s', reply_time > now() - interval '5s',
-                    replay_lsn = pg_current_wal_lsn(), total_txns)
+                    replay_lsn - '0/0' = %d, total_txns)
                 FROM pg_stat_replication JOIN pg_stat_activity USING (pid), pg_stat_replication_slots
                 """;
         try (ChangeStream stream =
@@ -375,11 +390,11 @@ class ReplicationSlotsTest {
                         .stream()) {
             long end = (Long) run("INSERT INTO t VALUES (1)", "SELECT pg_current_wal_lsn()");
             readForTwoSeconds(stream);
-            assertThat(run(view)).isEqualTo("walsender t t t f 1");
+            assertThat(run(view.formatted(end))).isEqualTo("walsender t t t f 1");
             reply(stream, end, 0);
-            assertThat(run(view)).isEqualTo("walsender f t t t f 1");
+            assertThat(run(view.formatted(end))).isEqualTo("walsender f t t t f 1");
             reply(stream, end, end);
-            assertThat(run(view)).isEqualTo("walsender f f f t t 1");
+            assertThat(run(view.formatted(end))).isEqualTo("walsender f f f t t 1");
         }
         return true;
     }
