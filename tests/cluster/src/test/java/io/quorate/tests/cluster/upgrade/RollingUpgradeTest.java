@@ -35,6 +35,10 @@ final class RollingUpgradeTest {
     private static final String TROUBLE =
             ".*( ERROR |peer connection dropped|CorruptBytes|does not serve).*";
 
+    /// What 0.3.0, whose lines have no date, logs when it stops during a call to itself.
+    private static final String OLD_STOP =
+            "(?m)^[\\d:.]+ ERROR TcpNetwork handler failed .*\\R.*: the store is closing$";
+
     private final Path directory;
     private final GrowingCluster cluster;
     private final List<String> urls;
@@ -250,7 +254,7 @@ final class RollingUpgradeTest {
     }
 
     private void assertNoTrouble(int node) {
-        assertThat(cluster.said(node).lines())
+        assertThat(cluster.said(node).replaceAll(OLD_STOP, "").lines())
                 .as("the log of node " + node)
                 .noneMatch(line -> line.matches(TROUBLE));
     }
