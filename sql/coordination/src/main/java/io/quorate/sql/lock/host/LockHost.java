@@ -13,6 +13,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.WaitGraph.Blocker;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -27,6 +28,7 @@ public final class LockHost {
     private final LockAuthority authority;
     private final Consumer<NodeId> wake;
     private final ReentrantLock lock = new ReentrantLock();
+    private final AtomicBoolean isRemoving = new AtomicBoolean();
 
     /// Of the last term in which this node led. Guarded by `lock`.
     private @Nullable LockTable table;
@@ -101,8 +103,14 @@ public final class LockHost {
                     : update(current, locks -> locks.join(lease, now(reading)));
         }
         List<Long> ending = update(current, locks -> locks.endLeases(sync, now(reading)));
+        boolean isSlow = Slack.nanos(env) > 0;
+        if (isSlow && !ending.isEmpty() && isRemoving.compareAndSet(false, true)) {
+            env.tasks().start("remove-lock-leases", () -> removeInBackground(current, ending));
+        }
         boolean areRemoved =
-                !ending.isEmpty() && authority.change(reading.term(), List.of(), ending) != null;
+                !isSlow
+                        && !ending.isEmpty()
+                        && authority.change(reading.term(), List.of(), ending) != null;
         return update(
                 current,
                 locks -> {
@@ -111,6 +119,22 @@ public final class LockHost {
                     }
                     return locks.report(sync, now(reading));
                 });
+    }
+
+    /// A report that waited for a slow write would let its own lease run out.
+    private void removeInBackground(LockTable current, List<Long> ending) {
+        try {
+            if (authority.change(current.term(), List.of(), ending) != null) {
+                update(
+                        current,
+                        locks -> {
+                            locks.removed(ending);
+                            return true;
+                        });
+            }
+        } finally {
+            isRemoving.set(false);
+        }
     }
 
     /// As [LockTable#blockersOf].
