@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Slack;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
@@ -41,7 +42,8 @@ public final class ReceiptSlots {
 
     /// Asks the oracle only if no recent answer has left a spare timestamp.
     public Receipt take(ByteSlice prefix) {
-        Timestamp spare = takeSpare();
+        // In a slow cluster the last timestamp seen may be too old to tell a spare's age.
+        Timestamp spare = Slack.nanos(env) > 0 ? null : takeSpare();
         Timestamp start = spare == null ? oracle.next() : spare;
         ByteWriter key = new ByteWriter(prefix.length() + 2 * Integer.BYTES);
         key.putRaw(prefix);
