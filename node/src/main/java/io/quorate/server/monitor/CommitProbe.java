@@ -1,5 +1,6 @@
 package io.quorate.server.monitor;
 
+import io.quorate.common.env.Slack;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
@@ -13,14 +14,14 @@ import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
-import java.util.Objects;
+
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out whether this node can commit, by committing the deletion of a key that never has a value. One probe runs
 /// at a time, and its verdict serves for a second, however many callers ask.
 ///
-/// Slow disks, pauses and slow links extend the timeout, so that a load balancer keeps the nodes of a cluster that is slow
+/// Slow disks and links extend the timeout, so that a load balancer keeps the nodes of a cluster that is slow
 /// but up. Callers then get the previous verdict instead of waiting.
 final class CommitProbe {
     private static final long TIMEOUT_NANOS = 2_000_000_000L;
@@ -29,8 +30,7 @@ final class CommitProbe {
     /// The longest wait of a caller while commits are known to be slow.
     private static final long SHORT_WAIT_NANOS = 500_000_000L;
 
-    /// A commit may wait for the oracle's write and its own, each behind a sync that is under way.
-    private static final int ROUNDS_PER_COMMIT = 4;
+    
 
     private final Env env;
     private final TransactionManager transactions;
@@ -54,8 +54,8 @@ final class CommitProbe {
     /// Why the node cannot commit; null if it can. Waits at most two seconds.
     @Nullable String problem(ClusterHealth health) {
         Attempt attempt = current();
-        long delayNanos = ROUNDS_PER_COMMIT * roundNanos(health);
-        boolean isSlow = delayNanos > SHORT_WAIT_NANOS;
+        long timeoutNanos = new Diagnosis(health).lacksMajority() ? TIMEOUT_NANOS : Slack.stretch(env, TIMEOUT_NANOS);
+boolean isSlow = timeoutNanos > TIMEOUT_NANOS;
         long waitNanos = isSlow ? SHORT_WAIT_NANOS : TIMEOUT_NANOS;
         Verdict verdict =
                 attempt.verdict()
@@ -63,7 +63,7 @@ final class CommitProbe {
         if (verdict != null) {
             return verdict.problem();
         }
-        long timeoutNanos = TIMEOUT_NANOS + (isSlow ? delayNanos : 0);
+        
         if (isSlow && env.clock().nanos() - attempt.beganNanos() < timeoutNanos) {
             return attempt.previousProblem();
         }
@@ -72,25 +72,7 @@ final class CommitProbe {
                 + " s";
     }
 
-    /// The time of a round of replication through the slowest working node; 0 without a majority, when waiting is no use.
-    private static long roundNanos(ClusterHealth health) {
-        Diagnosis diagnosis = new Diagnosis(health);
-        long slowestMicros = 0;
-        for (ClusterHealth.Member member : health.members().values()) {
-            ClusterHealth.Vitals vitals = member.vitals();
-            if (vitals != null && !member.has(ClusterHealth.Fault.STALLED_DISK)) {
-                long syncMicros = Math.max(vitals.syncMicros(), 1000 * vitals.pendingSyncMillis());
-                long linkMicros =
-                        Objects.requireNonNullElse(
-                                diagnosis.majorityRoundTripMicros(member.id()), 0L);
-                slowestMicros =
-                        Math.max(
-                                slowestMicros,
-                                syncMicros + linkMicros + 1000 * vitals.pauseMillis());
-            }
-        }
-        return diagnosis.lacksMajority() ? 0 : 1000 * slowestMicros;
-    }
+    
 
     void close() {
         closing.cancel("the node is stopping");

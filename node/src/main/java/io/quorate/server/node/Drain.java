@@ -1,5 +1,6 @@
 package io.quorate.server.node;
 
+import io.quorate.common.env.Slack;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks.Task;
@@ -122,7 +123,7 @@ final class Drain {
         }
         // Each attempt returns at once if nothing is left to hand over.
         for (int i = 0; i < RESIGN_ATTEMPTS && !cancelled.isDone(); i++) {
-            raft.resign(RESIGN_NANOS);
+            raft.resign(Slack.stretch(env, RESIGN_NANOS));
         }
         if (!cancelled.isDone()) {
             // Last, because statements are forwarded to leaders and may claim sequences there.
