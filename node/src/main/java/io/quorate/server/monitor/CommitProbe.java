@@ -1,10 +1,10 @@
 package io.quorate.server.monitor;
 
-import io.quorate.common.env.Slack;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Slack;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.raftstore.internal.Diagnosis;
@@ -14,7 +14,6 @@ import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
-
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +28,6 @@ final class CommitProbe {
 
     /// The longest wait of a caller while commits are known to be slow.
     private static final long SHORT_WAIT_NANOS = 500_000_000L;
-
-    
 
     private final Env env;
     private final TransactionManager transactions;
@@ -54,8 +51,11 @@ final class CommitProbe {
     /// Why the node cannot commit; null if it can. Waits at most two seconds.
     @Nullable String problem(ClusterHealth health) {
         Attempt attempt = current();
-        long timeoutNanos = new Diagnosis(health).lacksMajority() ? TIMEOUT_NANOS : Slack.stretch(env, TIMEOUT_NANOS);
-boolean isSlow = timeoutNanos > TIMEOUT_NANOS;
+        long timeoutNanos =
+                new Diagnosis(health).lacksMajority()
+                        ? TIMEOUT_NANOS
+                        : Slack.stretch(env, TIMEOUT_NANOS);
+        boolean isSlow = timeoutNanos > TIMEOUT_NANOS;
         long waitNanos = isSlow ? SHORT_WAIT_NANOS : TIMEOUT_NANOS;
         Verdict verdict =
                 attempt.verdict()
@@ -63,7 +63,7 @@ boolean isSlow = timeoutNanos > TIMEOUT_NANOS;
         if (verdict != null) {
             return verdict.problem();
         }
-        
+
         if (isSlow && env.clock().nanos() - attempt.beganNanos() < timeoutNanos) {
             return attempt.previousProblem();
         }
@@ -71,8 +71,6 @@ boolean isSlow = timeoutNanos > TIMEOUT_NANOS;
                 + TimeUnit.NANOSECONDS.toSeconds(timeoutNanos)
                 + " s";
     }
-
-    
 
     void close() {
         closing.cancel("the node is stopping");

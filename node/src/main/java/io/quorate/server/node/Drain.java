@@ -1,8 +1,8 @@
 package io.quorate.server.node;
 
-import io.quorate.common.env.Slack;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Slack;
 import io.quorate.common.env.Tasks.Task;
 import io.quorate.common.event.Events;
 import io.quorate.pgwire.PgServer;
