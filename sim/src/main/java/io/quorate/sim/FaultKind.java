@@ -11,22 +11,22 @@ public enum FaultKind {
     /// All machines lose their power at once.
     POWER_LOSS_EVERYWHERE,
 
-    /// One machine stands still.
+    /// One machine stands still, or is [slow][GrayFailure#SLOW_NODE].
     PAUSE,
 
     /// The machines fall into two sides.
     PARTITION,
 
-    /// One machine is not heard by some of the others, whom it hears.
+    /// One machine is not heard by some of the others, whom it hears, or [the reverse][GrayFailure#ONE_WAY_PARTITION].
     ONE_WAY_CUT,
 
     /// Two machines lose each other, while both see the rest.
     BROKEN_LINK,
 
-    /// Messages are lost, doubled and late on every link.
+    /// Messages are lost, doubled and late on every link, or some links are [slow][GrayFailure#SLOW_LINK].
     BAD_NETWORK,
 
-    /// The syncs of one machine take long.
+    /// The syncs of one machine take long, or [do not return][GrayFailure#STALLED_DISK].
     SLOW_DISK,
 
     /// Some syncs of one machine fail.

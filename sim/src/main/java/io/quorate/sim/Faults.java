@@ -4,6 +4,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
 import io.quorate.sim.scheduler.Trace.Kind;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,12 +19,14 @@ public final class Faults {
     private final SimWorld world;
     private final Tasks tasks;
     private final SimRandom random;
+    private final SimRandom grayRandom;
     private final List<SimMachine> machines;
     private final FaultPlan plan;
 
     /// Machines that a fault under way keeps down and will start itself.
     private final Set<NodeId> keptDown = new TreeSet<>();
 
+    private final Set<GrayFailure> grayFailures = EnumSet.noneOf(GrayFailure.class);
     private int begun;
     private int underWay;
     private boolean over;
@@ -33,6 +36,7 @@ public final class Faults {
         this.world = world;
         this.tasks = world.env().tasks();
         this.random = world.random("faults");
+        this.grayRandom = world.random("gray failures");
         this.machines = nodes.stream().map(world::machine).toList();
         this.plan = plan;
     }
@@ -49,6 +53,11 @@ public final class Faults {
     /// How many there were.
     public int begun() {
         return begun;
+    }
+
+    /// The gray failures that were drawn so far.
+    Set<GrayFailure> grayFailures() {
+        return grayFailures;
     }
 
     private void run() {
@@ -82,6 +91,12 @@ public final class Faults {
 
     private void make(FaultKind kind) {
         SimMachine machine = machines.get(random.nextInt(machines.size()));
+        List<GrayFailure> variants = grayVariants(kind);
+        int variant = grayRandom.nextInt(variants.size() + 1);
+        if (variant < variants.size() && machines.size() > 1) {
+            inject(variants.get(variant), machine.node());
+            return;
+        }
         switch (kind) {
             case KILL -> crash(List.of(machine), false);
             case POWER_LOSS -> crash(List.of(machine), true);
@@ -97,6 +112,26 @@ public final class Faults {
                     machine.clock().jumpMillis(random.between(-JUMP_MILLIS_MAX, JUMP_MILLIS_MAX));
             case CLOCK_RATE -> clockRate(machine);
         }
+    }
+
+    /// Each is drawn as often as the kind's basic form.
+    private static List<GrayFailure> grayVariants(FaultKind kind) {
+        return switch (kind) {
+            case PAUSE -> List.of(GrayFailure.SLOW_NODE);
+            case ONE_WAY_CUT -> List.of(GrayFailure.ONE_WAY_PARTITION);
+            case BROKEN_LINK -> List.of(GrayFailure.PARTIAL_PARTITION);
+            case BAD_NETWORK -> List.of(GrayFailure.SLOW_LINK);
+            case SLOW_DISK -> List.of(GrayFailure.SLOW_DISK, GrayFailure.STALLED_DISK);
+            case KILL, POWER_LOSS, POWER_LOSS_EVERYWHERE, PARTITION, SYNC_ERRORS, CLOCK_JUMP, CLOCK_RATE -> List.of();
+        };
+    }
+
+    private void inject(GrayFailure failure, NodeId victim) {
+        List<NodeId> peers = machines.stream().map(SimMachine::node).filter(node -> !node.equals(victim)).toList();
+        GrayFailure.Injected injected = failure.inject(world, victim, peers, grayRandom);
+        grayFailures.add(failure);
+        last();
+        injected.repair().run();
     }
 
     private void crash(List<SimMachine> toCrash, boolean powerLoss) {

@@ -6,7 +6,10 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class FaultsTest {
@@ -27,6 +30,7 @@ class FaultsTest {
 
     @Test
     void everyKindOfFaultHappensWhenAskedFor() {
+ Set<GrayFailure> drawn = EnumSet.noneOf(GrayFailure.class);
         for (FaultKind kind : FaultKind.values()) {
             try (SimWorld world = new SimWorld(1)) {
                 SmallWorld.NODES.forEach(node -> world.machine(node).start(SmallWorld::runNode));
@@ -40,7 +44,33 @@ class FaultsTest {
                 faults.start();
                 assertThat(world.runUntil(faults::over, Duration.ofMinutes(5))).isTrue();
                 assertThat(faults.begun()).as("%s", kind).isGreaterThan(5);
+                drawn.addAll(faults.grayFailures());
             }
+        }
+        assertThat(drawn).containsExactly(GrayFailure.values());
+    }
+
+    @Test
+    void aThrottleNeitherEndsAPauseNorEndsWithIt() {
+        try (SimWorld world = new SimWorld(1)) {
+            SimMachine machine = world.machine(new NodeId(1));
+            AtomicInteger millisRun = new AtomicInteger();
+            machine.start(env -> {
+                while (true) {
+                    env.tasks().sleepNanos(1_000_000);
+                    millisRun.incrementAndGet();
+                }
+            });
+            machine.throttle(Duration.ofMillis(90), Duration.ofMillis(10));
+            machine.pause();
+            world.runFor(Duration.ofSeconds(1));
+            assertThat(millisRun).hasValue(0);
+            machine.resume();
+            world.runFor(Duration.ofSeconds(1));
+            assertThat(millisRun.getAndSet(0)).isBetween(90, 110);
+            machine.unthrottle();
+            world.runFor(Duration.ofSeconds(1));
+            assertThat(millisRun).hasValueGreaterThan(990);
         }
     }
 
