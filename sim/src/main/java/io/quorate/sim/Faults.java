@@ -122,12 +122,23 @@ public final class Faults {
             case BROKEN_LINK -> List.of(GrayFailure.PARTIAL_PARTITION);
             case BAD_NETWORK -> List.of(GrayFailure.SLOW_LINK);
             case SLOW_DISK -> List.of(GrayFailure.SLOW_DISK, GrayFailure.STALLED_DISK);
-            case KILL, POWER_LOSS, POWER_LOSS_EVERYWHERE, PARTITION, SYNC_ERRORS, CLOCK_JUMP, CLOCK_RATE -> List.of();
+            case KILL,
+                    POWER_LOSS,
+                    POWER_LOSS_EVERYWHERE,
+                    PARTITION,
+                    SYNC_ERRORS,
+                    CLOCK_JUMP,
+                    CLOCK_RATE ->
+                    List.of();
         };
     }
 
     private void inject(GrayFailure failure, NodeId victim) {
-        List<NodeId> peers = machines.stream().map(SimMachine::node).filter(node -> !node.equals(victim)).toList();
+        List<NodeId> peers =
+                machines.stream()
+                        .map(SimMachine::node)
+                        .filter(node -> !node.equals(victim))
+                        .toList();
         GrayFailure.Injected injected = failure.inject(world, victim, peers, grayRandom);
         grayFailures.add(failure);
         last();

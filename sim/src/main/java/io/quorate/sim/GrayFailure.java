@@ -40,7 +40,10 @@ public enum GrayFailure {
             case SLOW_DISK -> {
                 long millis = random.between(100, 2_000);
                 machine.diskSpeed(DiskSpeed.syncing(Duration.ofMillis(millis)));
-                yield new Injected(victim + " syncs in " + millis + " ms", false, () -> machine.diskSpeed(DiskSpeed.FAST));
+                yield new Injected(
+                        victim + " syncs in " + millis + " ms",
+                        false,
+                        () -> machine.diskSpeed(DiskSpeed.FAST));
             }
             case STALLED_DISK -> {
                 machine.stallDisk();
@@ -50,17 +53,25 @@ public enum GrayFailure {
                 long stopped = random.between(100, 1_500);
                 long running = random.between(10, 100);
                 machine.throttle(Duration.ofMillis(stopped), Duration.ofMillis(running));
-                yield new Injected(victim + " stops for " + stopped + " ms and runs for " + running + " ms", false, machine::unthrottle);
+                yield new Injected(
+                        victim + " stops for " + stopped + " ms and runs for " + running + " ms",
+                        false,
+                        machine::unthrottle);
             }
             case SLOW_LINK -> {
                 long millis = random.between(50, 400);
                 ends.forEach(peer -> network.delay(victim, peer, Duration.ofMillis(millis)));
-                yield new Injected(victim + " is " + millis + " ms from " + ends, isSingleLink, network::heal);
+                yield new Injected(
+                        victim + " is " + millis + " ms from " + ends, isSingleLink, network::heal);
             }
             case ONE_WAY_PARTITION -> {
                 boolean isOutbound = random.chance(0.5);
-                ends.forEach(peer -> network.cut(isOutbound ? victim : peer, isOutbound ? peer : victim));
-                yield new Injected(victim + (isOutbound ? " cannot send to " : " cannot receive from ") + ends, isSingleLink, network::heal);
+                ends.forEach(peer ->
+                        network.cut(isOutbound ? victim : peer, isOutbound ? peer : victim));
+                yield new Injected(
+                        victim + (isOutbound ? " cannot send to " : " cannot receive from ") + ends,
+                        isSingleLink,
+                        network::heal);
             }
             case PARTIAL_PARTITION -> {
                 network.partition(List.of(victim), ends);

@@ -30,7 +30,7 @@ class FaultsTest {
 
     @Test
     void everyKindOfFaultHappensWhenAskedFor() {
- Set<GrayFailure> drawn = EnumSet.noneOf(GrayFailure.class);
+        Set<GrayFailure> drawn = EnumSet.noneOf(GrayFailure.class);
         for (FaultKind kind : FaultKind.values()) {
             try (SimWorld world = new SimWorld(1)) {
                 SmallWorld.NODES.forEach(node -> world.machine(node).start(SmallWorld::runNode));
