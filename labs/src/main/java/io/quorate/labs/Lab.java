@@ -5,7 +5,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 
-/// The labs. The JVM needs `--add-opens java.base/java.lang=ALL-UNNAMED`.
+/// The first eight labs; [LabScript#all] has every one. The JVM needs `--add-opens java.base/java.lang=ALL-UNNAMED`.
 public enum Lab {
     LOST_REPLY("A commit's reply is lost (two generals)", LostReplyLab::run),
     LOG_CONFLICT("Two entries at one log index after a leader change", RaftLabs::logConflict),
@@ -37,13 +37,10 @@ public enum Lab {
 
     /// Prints the timeline, which is the same for the same seed. Returns whether all checks passed.
     public boolean run(long seed, PrintWriter out) {
-        out.printf("%s, seed %d%n", title, seed);
-        try (SimWorld world = new SimWorld(seed)) {
-            Timeline timeline = new Timeline(world, out);
-            script.accept(world, timeline);
-            return timeline.finish(world.halts().isEmpty());
-        } finally {
-            out.flush();
-        }
+        return script().run(seed, out);
+    }
+
+    LabScript script() {
+        return new LabScript(id(), title, script);
     }
 }

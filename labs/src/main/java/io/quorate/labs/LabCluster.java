@@ -2,6 +2,7 @@ package io.quorate.labs;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.Founding;
@@ -9,6 +10,10 @@ import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
@@ -30,7 +35,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -63,7 +70,13 @@ final class LabCluster {
         TAPPED
     }
 
-    private record Node(Env env, RegionRouter router, QuorateSql sql) {}
+    private record Node(
+            Env env,
+            NodeDirectory directory,
+            RaftStore raft,
+            TsoNode tso,
+            RegionRouter router,
+            QuorateSql sql) {}
 
     LabCluster(SimWorld world, Timeline timeline, Routing routing) {
         this.world = world;
@@ -138,6 +151,46 @@ final class LabCluster {
         return isDone;
     }
 
+    /// Lets the running nodes watch their health and move leaders. Without it, leaders stay where a lab puts them.
+    void startPlacement() {
+        for (Node node : nodes.values()) {
+            world.run(node.env(), () -> place(node));
+        }
+    }
+
+    private static void place(Node node) {
+        NodeId id = node.env().node();
+        node.raft()
+                .place(
+                        node.directory(),
+                        PlacementConfig.STANDARD,
+                        () -> ReplicaPolicy.DEFAULT,
+                        node.tso().registry()::drained);
+        node.tso()
+                .registry()
+                .register(
+                        new NodeRecord(
+                                id,
+                                id.toString(),
+                                "",
+                                NodeRecord.State.ACTIVE,
+                                VersionRange.SUPPORTED));
+    }
+
+    /// The nodes that lead a Raft group.
+    Set<NodeId> leaders() {
+        Set<NodeId> leaders = new TreeSet<>(nodes.keySet());
+        leaders.removeIf(id ->
+                node(id).raft().nodes().stream()
+                        .noneMatch(
+                                status -> status.node().id().equals(id) && status.leaders() > 0));
+        return leaders;
+    }
+
+    ClusterHealth healthSeenBy(NodeId id) {
+        return node(id).raft().clusterHealth();
+    }
+
     boolean isUp(NodeId id) {
         return nodes.containsKey(id);
     }
@@ -207,6 +260,6 @@ final class LabCluster {
         QuorateSql sql =
                 new QuorateSql(env, transactions, tso.oracle(), tso.meta(), router, 1, PROCESSORS);
         sql.start();
-        return new Node(env, router, sql);
+        return new Node(env, directory, raft, tso, router, sql);
     }
 }

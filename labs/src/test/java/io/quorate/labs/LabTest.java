@@ -6,15 +6,15 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class LabTest {
     private static final int SEEDS =
             Integer.getInteger("quorate.seeds", Boolean.getBoolean("quorate.full") ? 30 : 1);
 
     @ParameterizedTest
-    @EnumSource(Lab.class)
-    void passesItsChecksWithAShortTimeline(Lab lab) {
+    @MethodSource("io.quorate.labs.LabScript#all")
+    void passesItsChecksWithAShortTimeline(LabScript lab) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             assertThat(run(lab, seed).lines().count()).isBetween(8L, 50L);
         }
@@ -22,12 +22,12 @@ class LabTest {
 
     @Test
     void aSeedRepeatsItsTimelineAndAnotherDoesNot() {
-        assertThat(run(Lab.LOG_CONFLICT, 1))
-                .isEqualTo(run(Lab.LOG_CONFLICT, 1))
-                .isNotEqualTo(run(Lab.LOG_CONFLICT, 2).replace("seed 2", "seed 1"));
+        assertThat(run(Lab.LOG_CONFLICT.script(), 1))
+                .isEqualTo(run(Lab.LOG_CONFLICT.script(), 1))
+                .isNotEqualTo(run(Lab.LOG_CONFLICT.script(), 2).replace("seed 2", "seed 1"));
     }
 
-    private static String run(Lab lab, long seed) {
+    private static String run(LabScript lab, long seed) {
         StringWriter text = new StringWriter();
         boolean passed = lab.run(seed, new PrintWriter(text));
         assertThat(passed).as("%s", text).isTrue();

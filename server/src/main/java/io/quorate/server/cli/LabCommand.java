@@ -1,7 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.common.check.Check;
-import io.quorate.labs.Lab;
+import io.quorate.labs.LabScript;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -36,7 +36,7 @@ final class LabCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         CommandLine command = Check.present(spec, "picocli sets the spec").commandLine();
-        for (Lab lab : Lab.values()) {
+        for (LabScript lab : LabScript.all()) {
             if (lab.id().equals(name)) {
                 return lab.run(seed, command.getOut()) ? 0 : 1;
             }
@@ -45,7 +45,7 @@ final class LabCommand implements Callable<Integer> {
             throw new ParameterException(
                     command, "There is no lab \"" + name + "\"; `quorate lab` lists them.");
         }
-        for (Lab lab : Lab.values()) {
+        for (LabScript lab : LabScript.all()) {
             command.getOut().printf("%-17s%s%n", lab.id(), lab.title());
         }
         command.getOut().flush();
