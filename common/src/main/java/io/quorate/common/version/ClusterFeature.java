@@ -61,6 +61,7 @@ public enum ClusterFeature {
     NEWEST_SECTION(4, "the separate storage of newest versions"),
     SNAPSHOT_TRANSFERS(4, "a compressed or delegated snapshot"),
     LONG_TRANSACTIONS(4, "a transaction of over an hour"),
+    PING(4, "a ping before calls to a silent node"),
     JOBS(4, "a job on several nodes"),
     SIZE_PLACEMENT(4, "placement by size"),
     NODE_COMMITS(4, "a commit over several regions in one call"),

@@ -1,12 +1,15 @@
 package io.quorate.raftstore.founding;
 
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Slack;
+import io.quorate.common.version.ClusterFeature;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
 
 /// Services and topics under names that hold the number of the founding. A node of another one serves
 /// none of them and listens to none. Number 0 leaves the names as they are.
@@ -14,22 +17,33 @@ import java.util.concurrent.atomic.LongAdder;
 /// All traffic of a running node passes here, whatever the transport, so it is also counted here, and calls get their
 /// [Slack].
 final class ClusterNetwork implements Network {
+    private static final Service<Boolean, Boolean> PING =
+            new Service<>("ping", Codecs.NOTHING, Codecs.NOTHING);
+
+    /// Passes an open [CircuitBreaker]: it renews nothing, and shows which direction of a link works.
+    private static final String HEARTBEAT = "store-heartbeat";
+
     private final Env env;
     private final Network outer;
     private final NodeId self;
     private final String suffix;
+    private final IntSupplier version;
+    private final CircuitBreaker breaker;
     private final LongAdder calls;
     private final LongAdder messages;
     private final ConcurrentHashMap<String, Service<?, ?>> services = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, Topic<?>> topics = new ConcurrentHashMap<>();
 
-    ClusterNetwork(Env env, long founding) {
+    ClusterNetwork(Env env, long founding, IntSupplier version) {
         this.env = env;
         outer = env.network();
         self = env.node();
         suffix = founding == 0 ? "" : "@" + Long.toString(founding, Character.MAX_RADIX);
         calls = env.metrics().counter("quorate_network_calls_total");
         messages = env.metrics().counter("quorate_network_messages_total");
+        this.version = version;
+        breaker = new CircuitBreaker(env.clock());
+        serve(PING, (_, _) -> true);
     }
 
     @Override
@@ -44,6 +58,26 @@ final class ClusterNetwork implements Network {
 
     @Override
     public <Q, R> CallResult<R> call(
+            NodeId to, Service<Q, R> service, Q request, long timeoutNanos) {
+        long leftNanos = timeoutNanos;
+        if (needsPing(to, service)) {
+            long startNanos = env.clock().nanos();
+            if (!(breaker.observe(to, transmit(to, PING, true, timeoutNanos))
+                    instanceof CallResult.Answered<Boolean>)) {
+                return new CallResult.NotSent<>(to + " has stopped answering");
+            }
+            leftNanos -= Math.min(env.clock().nanos() - startNanos, timeoutNanos / 2);
+        }
+        return breaker.observe(to, transmit(to, service, request, leftNanos));
+    }
+
+    private boolean needsPing(NodeId to, Service<?, ?> service) {
+        return breaker.isOpen(to)
+                && !service.name().equals(HEARTBEAT)
+                && ClusterFeature.PING.isActiveAt(version.getAsInt());
+    }
+
+    private <Q, R> CallResult<R> transmit(
             NodeId to, Service<Q, R> service, Q request, long timeoutNanos) {
         if (!to.equals(self)) {
             calls.increment();
