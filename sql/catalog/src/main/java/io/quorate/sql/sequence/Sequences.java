@@ -43,6 +43,7 @@ public final class Sequences {
 
         private @Nullable Allocator allocator; // guarded by mutex
         private volatile Counter.@Nullable Owner remote;
+        private volatile OwnerLatency latency = new OwnerLatency(0);
         private volatile long usedNanos;
     }
 
@@ -168,7 +169,14 @@ public final class Sequences {
             Slot known = slotOf(sequence.counter());
             known.usedNanos = env.clock().nanos();
             Counter.Owner asked = known.remote;
-            ValueRange values = asked == null ? null : ask(asked, sequence, count, peeks);
+            ValueRange values = null;
+            if (asked != null) {
+                OwnerLatency latency = known.latency;
+                long askedNanos = env.clock().nanos();
+                // A request for no values makes the owner release the sequence.
+                values = ask(asked, sequence, latency.isSlow() ? 0 : count, peeks);
+                latency.answered(askedNanos, env.clock().nanos());
+            }
             if (values == null) {
                 values =
                         locked(
@@ -207,9 +215,11 @@ public final class Sequences {
         if (slot.allocator != null) {
             return true;
         }
+        long startNanos = env.clock().nanos();
         CounterStore.Reading reading = store.read(sequence.counter());
         Counter.Owner owner = reading.counter() == null ? null : reading.counter().owner();
         if (owner != null && !owner.equals(failed) && !owner.node().equals(env.node())) {
+            slot.latency = new OwnerLatency(env.clock().nanos() - startNanos);
             slot.remote = owner;
             return false;
         }

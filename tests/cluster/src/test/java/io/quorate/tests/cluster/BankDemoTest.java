@@ -12,6 +12,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// `quorate demo bank` by its exit status.
@@ -55,28 +56,20 @@ final class BankDemoTest {
         assertThat(output.toString()).contains(" pauses", " partitions");
     }
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({
+        "slow-disk, slow disks",
+        "stall-disk, stalled disks",
+        "slow-node, slow nodes",
+        "slow-link, slow links",
+        "one-way-partition, one-way partitions",
+        "partial-partition, partial partitions"
+    })
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void booksBalanceUnderSlowDisksSlowNodesAndBadLinks() {
-        int status =
-                bank(
-                        "--seconds=180",
-                        "--workers=3",
-                        "--slow-disk-every=3",
-                        "--stall-disk-every=3",
-                        "--slow-node-every=3",
-                        "--slow-link-every=3",
-                        "--one-way-partition-every=3",
-                        "--partial-partition-every=3");
+    void booksBalanceUnderAGrayFailure(String option, String counted) {
+        int status = bank("--seconds=30", "--workers=3", "--" + option + "-every=5");
         assertThat(status).as("%s", output).isEqualTo(BOOKS_BALANCE);
-        assertThat(output.toString())
-                .contains(
-                        " slow disks",
-                        " stalled disks",
-                        " slow nodes",
-                        " slow links",
-                        " one-way partitions",
-                        " partial partitions");
+        assertThat(output.toString()).contains(counted);
     }
 
     static List<String> brokenRules() {

@@ -36,9 +36,6 @@ final class ProgressRun implements AutoCloseable {
     private final List<ListClient> clients = new ArrayList<>();
     private int clientsStarted;
 
-    /// Neither end of one slow link is worse off than a majority, so leaders may stay, and all clients get the longer limit.
-    private boolean hasOneSlowLink;
-
     /// Consecutive seeds take the kinds of failure in turn.
     static void run(long seed) {
         try (ProgressRun run = new ProgressRun(seed)) {
@@ -70,7 +67,6 @@ final class ProgressRun implements AutoCloseable {
                         : Cluster.NODES.get(random.nextInt(Cluster.NODES.size()));
         List<NodeId> peers = Cluster.NODES.stream().filter(node -> !node.equals(victim)).toList();
         GrayFailure.Injected fault = failure.inject(world, victim, peers, random);
-        hasOneSlowLink = failure == GrayFailure.SLOW_LINK && fault.isSingleLink();
         // Each end of a single bad link forms a healthy majority with the third node.
         requireProgress(
                 fault.description() + " (" + leader + " led)",
@@ -107,7 +103,7 @@ final class ProgressRun implements AutoCloseable {
                     .as("halts: %s", world.halts())
                     .allMatch(node -> world.machine(node).up());
             for (ListClient client : checked) {
-                Workload limits = hasOneSlowLink ? Workload.SHARED_ROWS : client.workload;
+                Workload limits = client.workload;
                 long sinceNanos =
                         Math.max(client.waitingSinceNanos(), eventNanos + limits.grace.toNanos());
                 if (world.nowNanos() - sinceNanos > limits.commitMax.toNanos()) {

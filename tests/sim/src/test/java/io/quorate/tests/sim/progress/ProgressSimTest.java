@@ -1,5 +1,6 @@
 package io.quorate.tests.sim.progress;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +8,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SeedRunner;
 import java.time.Duration;
+import java.util.Collections;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +41,26 @@ class ProgressSimTest {
                                     "SET statement_timeout = '35s'",
                                     waiting))
                     .doesNotThrowAnyException();
+        }
+    }
+
+    @Test
+    void aSequenceLeavesAnOwnerBehindASlowLinkWithoutAGap() {
+        try (ProgressRun run = new ProgressRun(1)) {
+            NodeId caller = Cluster.NODES.get(1);
+            NodeId owner = Cluster.NODES.get(2);
+            String draw = "SELECT nextval('ticket')";
+            run.inSession(owner, draw);
+            run.world.network().delay(caller, owner, Duration.ofMillis(200));
+            long startNanos = run.world.nowNanos();
+            assertThat(
+                            run.inSession(
+                                            caller,
+                                            Collections.nCopies(50, draw).toArray(String[]::new))
+                                    .getFirst())
+                    .containsExactly(51L);
+            assertThat(Duration.ofNanos(run.world.nowNanos() - startNanos))
+                    .isLessThan(Duration.ofSeconds(5));
         }
     }
 
