@@ -18,7 +18,10 @@ import java.util.function.IntSupplier;
 /// [Slack].
 final class ClusterNetwork implements Network {
     private static final Service<Boolean, Boolean> PING =
-            new Service<>("ping", Codecs.versioned(1, Codecs.NOTHING), Codecs.versioned(1, Codecs.NOTHING));
+            new Service<>(
+                    "ping",
+                    Codecs.versioned(1, Codecs.NOTHING),
+                    Codecs.versioned(1, Codecs.NOTHING));
 
     /// Passes an open [CircuitBreaker]: it renews nothing, and shows which direction of a link works.
     private static final String HEARTBEAT = "store-heartbeat";
