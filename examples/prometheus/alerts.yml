@@ -51,7 +51,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} to reach a majority"
-          description: "quorate_internal.links has the round trip of each link."
+          description: "The console shows the round trip of each link."
       - alert: QuorateCertificateExpiring
         expr: (quorate_server_certificate_remaining_seconds > 0) < 14 * 86400
         labels: {severity: warning}
