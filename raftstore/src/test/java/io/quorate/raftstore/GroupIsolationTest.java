@@ -78,6 +78,39 @@ class GroupIsolationTest {
     }
 
     @Test
+    void aStuckStoreLosesItsLeadersWhileAnotherIsDown() {
+        try (ObservedStores stores = new ObservedStores(CONFIG, 3, GROUPS)) {
+            stores.machine(3).kill();
+            Promise<Boolean> release = block(stores, SMALL, 1);
+            stores.world.runFor(Duration.ofSeconds(25));
+            assertThat(stores.group(2, SMALL).status().leader()).isEqualTo(new NodeId(2));
+
+            stores.group(2, SMALL).transferLeadership(new NodeId(1));
+            stores.world.runFor(Duration.ofSeconds(1));
+            assertThat(stores.group(2, SMALL).isReadable()).as("no transfer has begun").isTrue();
+
+            release.complete(true);
+            stores.world.runFor(Duration.ofSeconds(7));
+            stores.group(2, SMALL).transferLeadership(new NodeId(1));
+            stores.world.runFor(Duration.ofSeconds(1));
+            assertThat(stores.group(2, SMALL).status().leader()).isEqualTo(new NodeId(1));
+        }
+    }
+
+    @Test
+    void aStuckStoreLosesItsLeadersDuringALoad() {
+        try (ObservedStores stores = new ObservedStores(CONFIG, 3, GROUPS)) {
+            block(stores, GroupId.ORACLE, 1);
+            for (int entry = 0; entry < 5; entry++) {
+                stores.propose(BULK, LARGE);
+                stores.world.runFor(Duration.ofSeconds(5));
+            }
+            assertThat(stores.group(2, GroupId.ORACLE).status().leader())
+                    .isIn(new NodeId(2), new NodeId(3));
+        }
+    }
+
+    @Test
     void oneSlowReadOfAnApplierCostsNoLease() {
         try (ObservedStores stores = new ObservedStores(CONFIG, 3, GROUPS)) {
             long term = stores.group(1, BULK).status().term();

@@ -28,6 +28,9 @@ final class Pace {
     /// The fixed timeouts allow for a write of this length.
     private static final long USUAL_WRITE_NANOS = 150_000_000L;
 
+    /// A probe that is stuck for longer is taken for a hang.
+    private static final long HUNG_NANOS = 20_000_000_000L;
+
     private static final long SLACK_NANOS_MAX = 60_000_000_000L;
     private static final long NOBODY = 0;
 
@@ -42,6 +45,7 @@ final class Pace {
 
     private volatile Slowness slowness = Slowness.NONE;
     private volatile long straggler = NOBODY;
+    private volatile boolean isHung;
 
     private static final class Peer {
         final long[] roundTripNanos = new long[ROUND_TRIPS_KEPT];
@@ -53,6 +57,7 @@ final class Pace {
 
         volatile boolean answers;
         volatile boolean isBetterOff;
+        volatile boolean isHung;
 
         long lagOrZero() {
             return lagNanos == null ? 0 : lagNanos;
@@ -95,13 +100,14 @@ final class Pace {
         peer.nextRoundTrip = (peer.nextRoundTrip + 1) % ROUND_TRIPS_KEPT;
     }
 
-    /// Updates [#answers] and [#isBetterOff], and returns whether they changed.
+    /// Updates [#answers], [#isBetterOff] and [#isHung], and returns whether they changed.
     ///
     /// A peer becomes better off only while the probe is stuck, since stores forget a common slow period at different times.
     ///
     /// @param isLoading whether bulk writes explain the lag; the next leader would get them too
     boolean compare(long nowNanos, boolean isLoading) {
         boolean changed = false;
+        boolean isHungNow = false;
         for (Peer peer : peers.values()) {
             boolean answers = nowNanos - peer.answeredNanos < times.countedNanos();
             long ownNanos = peer.isBetterOff ? lagNanos() : isLoading ? 0 : stuckNanos;
@@ -110,7 +116,11 @@ final class Pace {
             changed |= answers != peer.answers || isBetterOff != peer.isBetterOff;
             peer.answers = answers;
             peer.isBetterOff = isBetterOff;
+            peer.isHung = isHang(peer.lagOrZero(), lagNanos());
+            isHungNow |= answers && isHang(stuckNanos, peer.lagOrZero());
         }
+        changed |= isHung != isHungNow;
+        isHung = isHungNow;
         return changed;
     }
 
@@ -168,9 +178,20 @@ final class Pace {
         return peer != null && peer.isBetterOff;
     }
 
-    /// Whether the peer is far behind all other stores.
+    /// Whether this store hangs while a peer works. It must not lead even if a quorum needs it: with a hung applier it still
+    /// votes and appends for another leader.
+    boolean isHung() {
+        return isHung;
+    }
+
+    /// Whether the peer hangs, or is far behind all other stores.
     boolean isStraggler(long store) {
-        return store == straggler;
+        Peer peer = peers.get(store);
+        return store == straggler || (peer != null && peer.isHung);
+    }
+
+    private boolean isHang(long lagNanos, long otherNanos) {
+        return lagNanos > HUNG_NANOS && isFarBehind(lagNanos, otherNanos);
     }
 
     private boolean isFarBehind(long lagNanos, long otherNanos) {

@@ -84,7 +84,7 @@ public final class StoreLiveness implements StoreSupport {
 
     @Override
     public boolean isHealthy() {
-        return healthy;
+        return healthy && !pace.isHung();
     }
 
     @Override

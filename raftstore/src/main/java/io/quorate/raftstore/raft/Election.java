@@ -111,6 +111,9 @@ final class Election {
                 ? !replica.config.support().isHealthy()
                 : replica.leases.forbidCampaign()) {
             replica.leases.remind();
+            if (!replica.config.support().isHealthy()) {
+                replica.leases.releaseAgain();
+            }
             return;
         }
         if (replica.leases.isOutpaced() && !replica.hasWaitedForOthers()) {

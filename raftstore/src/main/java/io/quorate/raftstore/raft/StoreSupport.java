@@ -20,7 +20,7 @@ public interface StoreSupport {
     /// long: what replicas here promised then still binds them.
     boolean mayBeBound(long peer);
 
-    /// Whether this store's Raft loops run. If one hangs, the store must not lead.
+    /// False while a Raft loop, the log's disk or an applier hangs. The store must not lead then.
     boolean isHealthy();
 
     /// Whether the store of `peer` answers this one, even if too late for a lease.

@@ -224,6 +224,19 @@ class LeasesTest {
     }
 
     @Test
+    void hungLeaderRepeatsReleasesThatWereLost() {
+        Raft leader = led();
+        away.add(1L);
+        node(1L).support.healthy = false;
+        leader.supportChanged();
+        talk();
+        away.clear();
+
+        tick(2 * ELECTION_TICKS);
+        assertThat(node(3L).raft.role()).isEqualTo(RaftRole.LEADER);
+    }
+
+    @Test
     void slowReplicaLeadsIfNoOtherDoes() {
         Raft slow = led();
         node(2L).support.healthy = false;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Slack;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SeedRunner;
 import java.time.Duration;
@@ -67,6 +68,36 @@ class SlowClusterSimTest {
                             };
                     assertServes(cluster, fault, eachWay.multipliedBy(4), eachWay.multipliedBy(40));
                 });
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void timeoutsOfSessionsAreNotStretched() {
+        try (TimedCluster cluster = new TimedCluster(1)) {
+            String update = "UPDATE t SET n = 1 WHERE id = 1";
+            cluster.slowDisks(Cluster.NODES, Duration.ofSeconds(2));
+            cluster.world.runFor(Duration.ofSeconds(20));
+            cluster.start(cluster.leader(), Duration.ofHours(1), "BEGIN", update);
+            cluster.world.runFor(Duration.ofSeconds(10));
+            List<Duration> waits = new ArrayList<>();
+            for (NodeId node : List.of(cluster.leader(), cluster.followers().getFirst())) {
+                for (String statement : List.of(update, "TRUNCATE t")) {
+                    waits.add(
+                            cluster.timeToFail(
+                                    node,
+                                    ErrorCode.LOCK_NOT_AVAILABLE,
+                                    "SET lock_timeout = 300",
+                                    statement));
+                    waits.add(
+                            cluster.timeToFail(
+                                    node,
+                                    ErrorCode.QUERY_CANCELED,
+                                    "SET statement_timeout = 300",
+                                    statement));
+                }
+            }
+            assertThat(waits).allMatch(wait -> wait.toMillis() < 500);
+        }
     }
 
     @Test

@@ -1,9 +1,11 @@
 package io.quorate.tests.sim.slow;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.SimWorld;
@@ -108,6 +110,24 @@ final class TimedCluster implements AutoCloseable {
 
     void run(NodeId gateway, String... statements) {
         start(gateway, Duration.ZERO, statements).finishWithin(PATIENCE);
+    }
+
+    /// How long the last statement takes to fail with the code, in a new session.
+    Duration timeToFail(NodeId gateway, ErrorCode code, String setup, String statement) {
+        Cluster.Node node = cluster.node(gateway);
+        return world.call(
+                node.env(),
+                () -> {
+                    try (SqlConversation session = engines.converse(node)) {
+                        session.execute(setup);
+                        long beganNanos = world.nowNanos();
+                        assertThatThrownBy(() -> session.execute(statement))
+                                .isInstanceOfSatisfying(
+                                        QuorateException.class,
+                                        error -> assertThat(error.code()).isEqualTo(code));
+                        return Duration.ofNanos(world.nowNanos() - beganNanos);
+                    }
+                });
     }
 
     long sum(NodeId gateway) {
