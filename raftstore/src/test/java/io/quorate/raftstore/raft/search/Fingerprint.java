@@ -82,6 +82,8 @@ final class Fingerprint {
                     hash.add(field.getLong(value));
                 } else if (field.getType() == int.class) {
                     hash.add(field.getInt(value));
+                } else if (field.getType() == double.class) {
+                    hash.add(Double.doubleToLongBits(field.getDouble(value)));
                 } else {
                     add(field.get(value), hash, seen);
                 }
