@@ -32,6 +32,10 @@ public final class S3Credentials {
                             + "))",
                     Pattern.CASE_INSENSITIVE);
 
+    /// An unquoted secret on a line of its own, as 0.3.0 reads it: `#word` is a part of the value.
+    private static final Pattern WHOLE_SECRET =
+            Pattern.compile(SECRET + "\\s*+=\\s*+(?![\"']|.*\\s(?:#\\s|(?i:AWS_)))(.*)");
+
     private final String id;
     private final String secret;
     private final String token;
@@ -63,6 +67,11 @@ public final class S3Credentials {
         for (String line : textOf(file).lines().toList()) {
             number++;
             String rest = line.strip();
+            Matcher whole = WHOLE_SECRET.matcher(rest);
+            if (whole.matches()) {
+                variables.put(SECRET, whole.group(1));
+                continue;
+            }
             while (!rest.isEmpty() && !rest.startsWith("#")) {
                 Matcher parts = ASSIGNMENT.matcher(rest);
                 if (!parts.lookingAt()) {

@@ -35,6 +35,16 @@ final class S3CredentialsTest {
     }
 
     @Test
+    void keepsTheUnquotedSecretsOfEarlierReleases() throws IOException {
+        for (String secret : List.of("#first", "phrase #1")) {
+            assertThat(read("ID = id\nSECRET = " + secret, StandardCharsets.UTF_8))
+                    .isEqualTo("id|" + secret);
+        }
+        assertThat(read("ID=id\nexport SECRET=a #rotated", StandardCharsets.UTF_8))
+                .isEqualTo("id|a");
+    }
+
+    @Test
     void refusesALargeFileInsteadOfCuttingAValue() {
         assertThatThrownBy(
                         () -> read("ID=id\nSECRET=" + "x".repeat(70_000), StandardCharsets.UTF_8))
