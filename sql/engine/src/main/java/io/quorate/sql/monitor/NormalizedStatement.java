@@ -24,7 +24,11 @@ public final class NormalizedStatement {
     /// A literal, with its sign, is one token of kind STRING and without a value.
     private final List<Token> tokens = new ArrayList<>();
 
+    private final SetClauses clauses = new SetClauses();
     private boolean isCut;
+
+    /// CREATE or ALTER, where a SET clause names a setting and no column.
+    private boolean isDefinition;
 
     /// Whether the tokens are the value of a SET, which may be a bare word.
     private boolean inSettingValue;
@@ -96,7 +100,15 @@ public final class NormalizedStatement {
     }
 
     private void add(Token token) {
-        if (isLiteral(token)) {
+        boolean isCustomWord =
+                isDefinition
+                        && clauses.isCustomValue(token)
+                        && token.isLabel()
+                        && !token.is("default");
+        if (tokens.isEmpty()) {
+            isDefinition = token.is("create") || token.is("alter");
+        }
+        if (isCustomWord || isLiteral(token)) {
             int start =
                     isNumber(token) && endsInSign() ? tokens.removeLast().start() : token.start();
             tokens.add(new Token(TokenKind.STRING, "", null, start, token.end(), token.position()));

@@ -68,6 +68,11 @@ public final class CatalogCalls {
                 StatementsView.reset(services.monitor(), session.principal(), arguments);
                 yield "";
             }
+            case "pg_reload_conf" -> {
+                // ALTER SYSTEM takes effect at its commit, so nothing is left to load.
+                requireSuperuser(function);
+                yield true;
+            }
             case "pg_stat_reset" -> resetUsage(function, _ -> true);
             case "pg_stat_reset_single_table_counters" ->
                     resetUsage(
@@ -93,10 +98,14 @@ public final class CatalogCalls {
         };
     }
 
-    private String resetUsage(String function, Predicate<UsageCounter> which) {
+    private void requireSuperuser(String function) {
         if (!session.principal().isSuperuser()) {
             throw Principal.refusal("permission denied for function " + function);
         }
+    }
+
+    private String resetUsage(String function, Predicate<UsageCounter> which) {
+        requireSuperuser(function);
         session.usage().reset(which);
         return "";
     }

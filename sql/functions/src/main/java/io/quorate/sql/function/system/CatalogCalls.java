@@ -90,6 +90,7 @@ public final class CatalogCalls {
                     "pg_partition_root",
                     "pg_partition_tree",
                     "pg_relation_is_publishable",
+                    "pg_reload_conf",
                     "pg_sequence_last_value",
                     "pg_stat_clear_snapshot",
                     "pg_stat_force_next_flush",

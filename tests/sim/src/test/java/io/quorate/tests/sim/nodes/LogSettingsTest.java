@@ -60,6 +60,7 @@ final class LogSettingsTest {
         Connection operator = scenario.connect(1);
         operator.run(
                 "ALTER SYSTEM SET log_min_messages = debug2; ALTER SYSTEM SET log_min_duration_statement = 2000");
+        assertThat(operator.query("SELECT pg_reload_conf()")).isEqualTo("true");
         assertThat(client.query("SHOW log_min_duration_statement")).isEqualTo("2s");
         operator.run(
                 "ALTER SYSTEM RESET log_min_messages; ALTER SYSTEM RESET log_min_duration_statement");
@@ -77,6 +78,7 @@ final class LogSettingsTest {
         assertThat(ann.query("SET log_statement = none")).isEqualTo("ERROR 55P02");
         assertThat(ann.query("SELECT set_config('log_connections', 'off', true)"))
                 .isEqualTo("ERROR 55P02");
+        assertThat(ann.query("SELECT pg_reload_conf()")).isEqualTo("ERROR 42501");
         ann.query("ALTER ROLE ann SET log_statement = none");
         ann.query("ALTER SYSTEM RESET ALL");
         assertThat(log.list.getFirst().getFormattedMessage())
@@ -96,7 +98,10 @@ final class LogSettingsTest {
         client.run(
                 "CREATE FUNCTION f() RETURNS void SET app.key = secret LANGUAGE sql AS $$CREATE ROLE bob /* secret */ PASSWORD E'secret'$$; SELECT f()");
         client.run(
-                "ALTER ROLE ann SET \"app.set\" TO secret, -12; ALTER ROLE ann SET app.set = \"secret\"");
+                "ALTER ROLE ann SET \"app.set\" TO secret, -12; ALTER ROLE ann SET app.set = \"secret\"; ALTER ROLE ann SET set.key = secret");
+        assertThat(client.query("SELECT query FROM pg_stat_statements"))
+                .contains("SET app.key = $1 LANGUAGE sql")
+                .doesNotContain("secret");
         String padded = "GRANT SELECT ON " + "t, ".repeat(3_000) + "t TO bob";
         client.run("/*" + " ".repeat(70_000) + "*/" + padded);
         assertThat(take())
@@ -108,6 +113,7 @@ final class LogSettingsTest {
                         "CREATE ROLE bob PASSWORD ?: committed",
                         "ALTER ROLE ann SET \"app.set\" TO ?, ??: committed",
                         "ALTER ROLE ann SET app.set = ?: committed",
+                        "ALTER ROLE ann SET set.key = ?: committed",
                         padded + ": committed");
 
         client.run("CREATE INDEX CONCURRENTLY ON t (id)");
