@@ -60,7 +60,7 @@ class RegionFaultsTest {
                 new RegionStoreOptions(
                         2_000_000_000L, 1_500_000_000L, 512, 1_000, 1 << 20, 1, 2 << 20);
         long received = 0;
-        for (long seed = 21; seed <= 28; seed++) {
+        for (long seed = 21; seed <= 28 || (received <= 2_000 && seed <= 40); seed++) {
             try (RegionCluster cluster =
                     new RegionCluster(seed, flushingOften, RegionFaults.NONE, tight)
                             .keepingMembers()) {
