@@ -116,7 +116,11 @@ final class Election {
             }
             return;
         }
-        if (replica.leases.isOutpaced() && !replica.hasWaitedForOthers()) {
+        // A slow replica accepts a transfer: the faster ones may not reach each other, and the
+        // leader has given up its lease.
+        if (campaign != Campaign.TRANSFER
+                && replica.leases.isOutpaced()
+                && !replica.hasWaitedForOthers()) {
             replica.leases.releaseAgain();
             return;
         }

@@ -212,6 +212,19 @@ class LeasesTest {
     }
 
     @Test
+    void slowReplicaAcceptsATransfer() {
+        Raft slow = led();
+        fallBehind(2);
+        fallBehind(3);
+        tick(1);
+
+        node(3L).raft.transferLeadership(1);
+        talk();
+        slow.supportChanged();
+        assertThat(slow.role()).isEqualTo(RaftRole.LEADER);
+    }
+
+    @Test
     void slowLeaderRepeatsReleasesThatWereLost() {
         led();
         away.add(1L);

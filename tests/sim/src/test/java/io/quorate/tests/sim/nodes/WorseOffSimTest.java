@@ -70,6 +70,32 @@ class WorseOffSimTest extends SqlOnNodes {
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void leadersSettleIfOnlyAnOutpacedNodeReachesAll() {
+        world.machine(HOME).diskSpeed(DiskSpeed.syncing(Duration.ofSeconds(2)));
+        pass(15);
+        world.network().partition(List.of(SECOND), List.of(THIRD));
+        pass(25);
+        awaitLeader(HOME);
+        assertNothingMoves(40);
+        assertAllServe();
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void anOutpacedNodeLosesPinnedLeadersWhileOneOfFiveIsDown() {
+        NodeId fifth = new NodeId(5);
+        join(new NodeId(4), fifth);
+        run(1, "ALTER TABLE t TRANSFER LEADER TO 1");
+        world.machine(fifth).kill();
+        pass(30);
+        world.machine(HOME).diskSpeed(DiskSpeed.syncing(Duration.ofSeconds(2)));
+        world.runFor(IN_TIME);
+        assertThat(leaders()).hasSize(4).doesNotContain(HOME);
+        assertNothingMoves(30);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void theNodeBesideOneSlowLinkLeads() {
         world.network().delay(HOME, SECOND, Duration.ofMillis(200));
         awaitLeader(THIRD);
