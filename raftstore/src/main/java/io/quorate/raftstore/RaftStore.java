@@ -433,7 +433,7 @@ public final class RaftStore implements Closeable {
         return monitor.view();
     }
 
-    /// As [#clusterHealth], but has the members test their links first. Waits three seconds at most.
+    /// As [#clusterHealth], but has the members test their links first. Waits three seconds at most, or longer while links or disks are slow.
     public ClusterHealth probeHealth() {
         return monitor.probe();
     }

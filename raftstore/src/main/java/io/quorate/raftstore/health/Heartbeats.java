@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// Of two nodes, the one that joined later knows the other's address. So the cluster map reaches every node even while the
 /// oracle has no majority.
 public final class Heartbeats {
+    /// A test waits for an answer this much longer than the link's known round trip.
     private static final long LINK_TEST_NANOS = 1_500_000_000L;
 
     private final Env env;
@@ -129,9 +130,9 @@ public final class Heartbeats {
                 .forEach(report -> members.stream().filter(report::reaches).forEach(up::add));
         SortedMap<NodeId, Report> reports = reports();
         reports.keySet().retainAll(up);
-        // Links that were not tested may be out of date. The opposite directions stand for them.
-        reports.replaceAll(
-                (_, report) -> new Report(report.verdict(), Collections.emptySortedMap()));
+        // Links that were not tested may be out of date. The opposite directions stand for them, if
+        // those were.
+        reports.replaceAll((_, report) -> report.without(tested.keySet()));
         reports.putAll(tested);
         return Report.combine(members, up, reports);
     }
@@ -156,11 +157,13 @@ public final class Heartbeats {
 
     private Report testLinks() {
         long deadline = env.clock().nanos() + LINK_TEST_NANOS;
+        Report before = report();
         Set<NodeId> silent = new TreeSet<>();
         sendToAll()
                 .forEach((node, isAnswered) -> {
-                    if (!Boolean.TRUE.equals(
-                            isAnswered.await(env, deadline - env.clock().nanos()))) {
+                    long waitNanos =
+                            deadline + 1_000 * before.roundTripMicros(node) - env.clock().nanos();
+                    if (!Boolean.TRUE.equals(isAnswered.await(env, waitNanos))) {
                         silent.add(node);
                     }
                 });

@@ -169,9 +169,7 @@ final class Peers {
 
     /// The round trip that both ends of a link have measured; 0 if the peer is about as slow to reach any majority.
     private long blamedMicros(long ownMicros, Report peer) {
-        Contact back = peer.contacts().get(self);
-        Long peerMicros = back == null ? null : back.roundTripMicros();
-        long micros = peerMicros == null ? 0 : Math.min(ownMicros, peerMicros);
+        long micros = Math.min(ownMicros, peer.roundTripMicros(self));
         return Judge.WORSE_FACTOR * peer.verdict().figures().majorityMicros() <= micros
                 ? micros
                 : 0;

@@ -34,6 +34,20 @@ record Report(Verdict verdict, SortedMap<NodeId, Contact> contacts) {
         return contact != null && !contact.isAnswered();
     }
 
+    /// 0 if the peer does not answer.
+    long roundTripMicros(NodeId peer) {
+        Contact contact = contacts.get(peer);
+        Long micros = contact == null ? null : contact.roundTripMicros();
+        return micros == null ? 0 : micros;
+    }
+
+    /// This report without its links to those peers.
+    Report without(Set<NodeId> peers) {
+        SortedMap<NodeId, Contact> rest = new TreeMap<>(contacts);
+        rest.keySet().removeAll(peers);
+        return new Report(verdict, rest);
+    }
+
     boolean reachesMajorityOf(int members) {
         return 2 * (1 + contacts.values().stream().filter(Contact::isAnswered).count()) > members;
     }

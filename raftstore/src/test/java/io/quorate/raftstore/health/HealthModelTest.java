@@ -85,6 +85,21 @@ class HealthModelTest {
         assertThat(health.link(id(2), id(3)).roundTripMicros()).isBetween(1_500_000L, 1_700_000L);
         assertThat(broken(health)).isEmpty();
         assertThat(worseOff(stores.get(1))).containsExactly(2, 3);
+        assertThat(broken(probe(1))).isEmpty();
+    }
+
+    @Test
+    void aProbeKeepsABrokenLinkThatNeitherEndHasTested() {
+        start(3);
+        world.network().partition(List.of(id(2)), List.of(id(3)));
+        run(8);
+        world.network().delay(id(1), id(2), Duration.ofMillis(600));
+        world.network().delay(id(1), id(3), Duration.ofMillis(600));
+        run(8);
+        assertThat(broken(probe(1))).containsExactly("2>3", "3>2");
+        world.network().delay(id(1), id(2), Duration.ofMillis(900));
+        world.network().delay(id(1), id(3), Duration.ofMillis(900));
+        assertThat(broken(probe(1))).containsExactly("2>3", "3>2");
     }
 
     @Test
