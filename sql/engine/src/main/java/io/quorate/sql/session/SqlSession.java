@@ -75,6 +75,7 @@ public final class SqlSession
 
     private final NamedStatements named;
     private final Cursors cursors;
+    private final Runnable startTimeout;
     private final CachedPlans cachedPlans;
     private final StatementPlanner planner;
     private final StatementRunner runner;
@@ -113,6 +114,7 @@ public final class SqlSession
                         transactions.block()::isInRoutine);
         named = parts.named();
         cursors = parts.cursors();
+        startTimeout = activity::startTimeout;
         cachedPlans = parts.statements().cache();
         planner = parts.statements().planner();
         runner = parts.runner();
@@ -201,7 +203,7 @@ public final class SqlSession
         memory.endStatements();
         activity.receives(sql);
         noteStatement();
-        List<ScriptStatement> only = cachedPlans.findScript(sql);
+        List<ScriptStatement> only = cachedPlans.findScript(sql, startTimeout);
         if (only != null) {
             return only;
         }
@@ -262,7 +264,7 @@ public final class SqlSession
         memory.endStatements();
         activity.receives(sql);
         noteStatement();
-        StatementHandle handle = cachedPlans.find(sql, parameterTypes);
+        StatementHandle handle = cachedPlans.find(sql, parameterTypes, startTimeout);
         if (handle != null) {
             transactions.block().requireUsable();
             return handle;

@@ -88,18 +88,21 @@ public final class CachedPlans {
     }
 
     /// The only statement of a text; null if its plan is not known.
-    public @Nullable List<ScriptStatement> findScript(String sql) {
+    ///
+    /// @param beforeWait runs before it waits for the schema lease
+    public @Nullable List<ScriptStatement> findScript(String sql, Runnable beforeWait) {
         List<ScriptStatement> script = lookUpScript(sql);
-        return script != null && renewLease() ? lookUpScript(sql) : script;
+        return script != null && renewLease(beforeWait) ? lookUpScript(sql) : script;
     }
 
     /// Renews a lapsed schema lease, as planning would, and returns whether it had lapsed. The schema may then be another.
     /// Called only after a hit: a statement without a plan, such as ROLLBACK, must work without other nodes.
-    private boolean renewLease() {
+    private boolean renewLease(Runnable beforeWait) {
         if (schemas.leases().isLeased(schemas.catalog())) {
             return false;
         }
         session.transactions().block().requireUsable();
+        beforeWait.run();
         session.refreshSchema();
         return true;
     }
@@ -131,8 +134,13 @@ public final class CachedPlans {
 
     /// @param declared the type OIDs of the parameters, 0 where the statement decides
     public @Nullable StatementHandle find(String sql, int[] declared) {
+        return find(sql, declared, () -> {});
+    }
+
+    /// @param beforeWait runs before it waits for the schema lease
+    public @Nullable StatementHandle find(String sql, int[] declared, Runnable beforeWait) {
         StatementHandle handle = lookUp(sql, declared);
-        return handle != null && renewLease() ? lookUp(sql, declared) : handle;
+        return handle != null && renewLease(beforeWait) ? lookUp(sql, declared) : handle;
     }
 
     private @Nullable StatementHandle lookUp(String sql, int[] declared) {
