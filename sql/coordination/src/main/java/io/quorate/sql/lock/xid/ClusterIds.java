@@ -29,7 +29,7 @@ import java.util.TreeSet;
 ///
 /// Invariant: a transaction whose id is below a snapshot and not listed for it has committed by then, or never commits.
 ///
-/// - An id is later than the grant of its node's table lock lease, and commits only within that lease.
+/// - An id commits only if it is later than the grant of its node's table lock lease, and only within that lease.
 /// - The lock host asks the node of every lease, which lists its ids and assigns no lower one afterwards.
 /// - A silent node is awaited until its lease is revoked. No list is made for a snapshot before the end of that lease.
 public final class ClusterIds {
@@ -78,7 +78,12 @@ public final class ClusterIds {
         record AskAgain() implements Reply {}
     }
 
-    record Assigned(long id, LockLease lease) {}
+    record Assigned(long id, LockLease lease) {
+        /// False for an id from before the lease, which a snapshot may have counted as ended.
+        boolean mayCommit() {
+            return id >= lease.id();
+        }
+    }
 
     public ClusterIds(
             Env env,
@@ -99,9 +104,15 @@ public final class ClusterIds {
     }
 
     /// The id is the transaction's start, unless a snapshot may already count that as ended.
-    Assigned assign(Timestamp start) {
+    ///
+    /// @param keepsSnapshot whether the start is the transaction's only snapshot. After a lost lease its id still names
+    ///     that snapshot for AS OF SYSTEM TIME, and it cannot commit writes
+    Assigned assign(Timestamp start, boolean keepsSnapshot) {
         LockLease lease = client.trustedLease();
         long id = start.value();
+        if (keepsSnapshot && id < lease.id()) {
+            return new Assigned(id, lease);
+        }
         while (id < lease.id() || !local.register(id)) {
             Cancellation.check();
             id = oracle.next().value();

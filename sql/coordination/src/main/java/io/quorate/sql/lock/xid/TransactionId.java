@@ -1,10 +1,12 @@
 package io.quorate.sql.lock.xid;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.lock.node.LockLease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Isolation;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.function.Function;
@@ -32,9 +34,9 @@ public final class TransactionId {
         return assigned != null;
     }
 
-    public long get(InternalTransaction transaction) {
+    public long get(InternalTransaction transaction, Isolation isolation) {
         if (assigned == null) {
-            assigned = cluster.assign(transaction.start());
+            assigned = cluster.assign(transaction.start(), isolation != Isolation.READ_COMMITTED);
         }
         return assigned.id();
     }
@@ -51,8 +53,15 @@ public final class TransactionId {
             InternalTransaction transaction,
             Supplier<Timestamp> limit,
             Function<Supplier<Timestamp>, Timestamp> commit) {
+        ClusterIds.Assigned own = Check.present(assigned, "the transaction has an id");
+        if (!own.mayCommit()) {
+            throw new QuorateException(
+                            ErrorCode.SERIALIZATION_FAILURE,
+                            "the transaction's id is older than its node's lock lease")
+                    .withHint("Run the transaction again.");
+        }
         commitEnd = new Promise<>();
-        transaction.dependOn(cluster.local().beginCommit(get(transaction), commitEnd));
+        transaction.dependOn(cluster.local().beginCommit(own.id(), commitEnd));
         try {
             Timestamp committed = commit.apply(() -> noteLimit(limit.get()));
             latestCommit = committed;

@@ -163,7 +163,7 @@ record StatementCalls(
         }
         return transactions().active().readsPast()
                 ? transaction.start().value()
-                : id.get(transaction);
+                : id.get(transaction, transactions().active().isolation());
     }
 
     @Override

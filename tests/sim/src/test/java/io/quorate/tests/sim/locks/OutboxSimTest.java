@@ -2,6 +2,7 @@ package io.quorate.tests.sim.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
@@ -172,7 +173,9 @@ class OutboxSimTest {
             Session reader = database.connect(database.host());
             Session withId = database.connect(node);
             Session withoutId = database.connect(node);
+            Session withSnapshot = database.connect(node);
             reader.run(CREATE);
+            withSnapshot.run("BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE outbox");
             withId.run("BEGIN; SELECT txid_current()");
             withoutId.run("BEGIN; TABLE outbox");
             database.isolate(node);
@@ -183,12 +186,43 @@ class OutboxSimTest {
 
             withId.run("INSERT INTO outbox VALUES (1)");
             assertThat(withId.ask("COMMIT")).isEqualTo("ERROR 40001");
+            withSnapshot.run("INSERT INTO outbox VALUES (3)");
+            assertThat(withSnapshot.ask("COMMIT")).isEqualTo("ERROR 40001");
             withoutId.run("INSERT INTO outbox VALUES (2); COMMIT");
             assertThat(reader.ask("SELECT n, writer >= " + xmin + " FROM outbox")).isEqualTo("2|t");
             assertThat(
                             reader.ask(
                                     "EXPLAIN SELECT n FROM outbox WHERE writer > 5 AND writer < txid_snapshot_xmin(txid_current_snapshot()) ORDER BY writer LIMIT 9"))
                     .contains("outbox_writer_idx");
+        }
+    }
+
+    @Test
+    void anIdNamesTheSnapshotOfATransactionThatWasCutOff() {
+        try (SimulatedDatabase database =
+                new SimulatedDatabase(
+                        1,
+                        (world, started) -> {
+                            Cluster cluster = new Cluster(world, started);
+                            cluster.startAs(new VersionRange(3, 3));
+                            return cluster;
+                        })) {
+            NodeId node = database.others(database.host()).getFirst();
+            Session writer = database.connect(database.host());
+            Session reader = database.connect(node);
+            writer.run(CREATE);
+            reader.run("BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE outbox");
+            database.isolate(node);
+            writer.run("BEGIN; LOCK outbox; INSERT INTO outbox VALUES (1); COMMIT");
+            database.world.network().heal();
+            database.world.runFor(Duration.ofSeconds(3));
+
+            String id = reader.ask("SELECT txid_current()");
+            assertThat(writer.ask("SELECT count(*) FROM outbox AS OF SYSTEM TIME " + id))
+                    .isEqualTo("0");
+            reader.run("COMMIT");
+            assertThat(writer.ask(POLL)).startsWith("ERROR");
+            assertThat(writer.ask("SELECT n_tup_ins FROM pg_stat_user_tables")).isEqualTo("NULL");
         }
     }
 
