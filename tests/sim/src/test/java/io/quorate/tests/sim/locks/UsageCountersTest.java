@@ -3,11 +3,13 @@ package io.quorate.tests.sim.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.region.RegionStore;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -106,16 +108,38 @@ class UsageCountersTest {
     @Test
     void aSaveWhoseAnswerIsLostCountsOnce() {
         NodeId node = remote.getFirst();
-        for (int round = 1; round <= (Boolean.getBoolean("quorate.full") ? 40 : 2); round++) {
-            b.run("SELECT n FROM t WHERE k = 1");
-            b.send(INDEX);
-            database.world.runFor(Duration.ofNanos(250_000L * round));
-            database.isolate(node);
-            database.world.runFor(Duration.ofSeconds(25));
-            database.world.network().heal();
-            database.world.runFor(Duration.ofSeconds(5));
-            b.answer();
-            assertThat(a.ask(INDEX)).isEqualTo("" + round);
-        }
+        a.run("ALTER TABLE t TRANSFER LEADER TO " + remote.getLast().value());
+        database.world.runFor(Duration.ofSeconds(2));
+        b.run("SELECT n FROM t WHERE k = 1");
+        // The next write is the save of the index's first use.
+        long before = committedOn(remote.getLast());
+        await(() -> committedOn(remote.getLast()) > before);
+        database.isolate(node);
+        await(() ->
+                database.cluster
+                                .node(node)
+                                .env()
+                                .metrics()
+                                .counter("quorate_txn_unknown_total")
+                                .sum()
+                        > 0);
+        assertThat(a.ask(INDEX)).isEqualTo("1");
+
+        database.world.network().heal();
+        database.world.runFor(Duration.ofSeconds(5));
+        assertThat(b.ask("SELECT n FROM t WHERE k = 1; " + INDEX)).isEqualTo("2");
+    }
+
+    private long committedOn(NodeId node) {
+        return database.cluster
+                .node(node)
+                .raft()
+                .group(RegionStore.FIRST_REGION.group())
+                .status()
+                .commitIndex();
+    }
+
+    private void await(BooleanSupplier condition) {
+        assertThat(database.world.runUntil(condition, Duration.ofMinutes(2))).isTrue();
     }
 }

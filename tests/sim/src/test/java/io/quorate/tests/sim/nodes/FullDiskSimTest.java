@@ -67,10 +67,7 @@ final class FullDiskSimTest extends SqlOnNodes {
 
     @Test
     void readsOutlastTheReserveAndARestart() throws IOException {
-        while (Cluster.NODES.stream().anyMatch(node -> disk(node).exists("reserve"))) {
-            fill(Cluster.NODES);
-        }
-        fill(Cluster.NODES);
+        useUpReserves();
         world.runFor(Duration.ofSeconds(20));
         assertThat(sql(1, INSERT)).startsWith(FULL);
         assertThat(sql(2, "DROP TABLE old")).startsWith(FULL);
@@ -147,6 +144,26 @@ final class FullDiskSimTest extends SqlOnNodes {
         world.runFor(Duration.ofSeconds(10));
         assertThat(sql(2, "DELETE FROM t")).startsWith(FULL);
         assertThat(sql(1, "SELECT count(*) FROM t")).isEqualTo("101");
+    }
+
+    @Test
+    void withoutAReserveUsageCountsWaitForRoom() throws IOException {
+        String scans = "SELECT seq_scan FROM pg_stat_user_tables WHERE relname = 'old'";
+        useUpReserves();
+        assertThat(sql(2, "TABLE old")).isEqualTo("a");
+        assertThat(sql(2, scans)).isEqualTo("0");
+        long before = applied(Cluster.NODES.getFirst());
+        world.runFor(Duration.ofSeconds(15));
+        assertThat(applied(Cluster.NODES.getFirst())).isEqualTo(before);
+        relieve(Cluster.NODES);
+        assertThat(sql(3, scans)).isEqualTo("1");
+    }
+
+    private void useUpReserves() throws IOException {
+        while (Cluster.NODES.stream().anyMatch(node -> disk(node).exists("reserve"))) {
+            fill(Cluster.NODES);
+        }
+        fill(Cluster.NODES);
     }
 
     private long applied(NodeId node) {
