@@ -197,6 +197,9 @@ class GroupStatementsTest extends SqlOnNodes {
                 "ALTER TABLE orders SCATTER",
                 "CREATE TABLE last (id int PRIMARY KEY)",
                 "ALTER TABLE last SPLIT AT (1)");
+        String leaderless =
+                "SELECT count(*) FROM quorate_internal.table_regions WHERE leader IS NULL";
+        await("the new region elects a leader", () -> sql(1, leaderless).equals("0"));
         String leaders =
                 "SELECT table_name, slice, leader FROM quorate_internal.table_regions WHERE table_name <> '%s'";
         for (String move : List.of("SCATTER", "TRANSFER LEADER TO 3")) {

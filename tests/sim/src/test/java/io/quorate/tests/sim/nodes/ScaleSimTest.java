@@ -11,6 +11,7 @@ import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.nodes.LoadedCluster.Limit;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,11 +30,14 @@ class ScaleSimTest {
             assertThat(loaded.leaders()).hasSize(1);
             loaded.load(4);
             loaded.await(
-                    "each node leads two of the six",
+                    "each node leads two of the six, and the home also the oracle and the first region",
                     80,
                     () ->
                             loaded.cluster.running().stream()
-                                    .allMatch(node -> LoadedCluster.statusOf(node).leaders() >= 2));
+                                    .map(node -> LoadedCluster.statusOf(node).leaders())
+                                    .sorted()
+                                    .toList()
+                                    .equals(List.of(2, 2, 4)));
             long transfers = loaded.transfers();
             assertThat(loaded.commitsPerSecond(40)).isGreaterThan(24);
             assertThat(loaded.transfers()).isEqualTo(transfers);
