@@ -250,16 +250,11 @@
         <version>3.16.0</version>
         <configuration>
           <release>25</release>
-          <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-path,-processing,-serial</arg>
             <arg>-Werror</arg>
-            <!-- Each module forks a compiler that lives for seconds: too short for the JIT's top tier to pay. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseParallelGC</arg>
-            <arg>-J-Xms512m</arg>
           </compilerArgs>
         </configuration>
       </plugin>
@@ -288,6 +283,27 @@
   </build>
 
   <profiles>
+    <!-- Under JDK 25 all modules share one warm compiler in Maven's JVM. Under an older JDK each forks the toolchain's,
+         which lives for seconds: too short for the JIT's top tier to pay. -->
+    <profile>
+      <id>forked-compiler</id>
+      <activation><jdk>(,25)</jdk></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <fork>true</fork>
+              <compilerArgs combine.children="append">
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseParallelGC</arg>
+                <arg>-J-Xms512m</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Error Prone and NullAway check all modules in tests/lint. -Dquick leaves them out. -->
     <profile>
       <id>error-prone</id>
