@@ -119,7 +119,13 @@ class StoreLivenessTest {
                             counted++;
                             boolean kept = giver.liveness.given(asker.id) == epoch;
                             bound += kept ? 0 : 1;
-                            if (!kept) { assertThat(giver.liveness.mayBeBound(asker.id)).as("seed %d, step %d: %d for %d", seed, step, giver.id, asker.id).isTrue(); }
+                            if (!kept) {
+                                assertThat(giver.liveness.mayBeBound(asker.id))
+                                        .as(
+                                                "seed %d, step %d: %d for %d",
+                                                seed, step, giver.id, asker.id)
+                                        .isTrue();
+                            }
                         }
                     }
                 }

@@ -7,6 +7,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.MachineClock;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.metrics.Metrics;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.call.RegionCalls;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ class KeepAliveTest {
                             null,
                             null,
                             new SleeplessTasks(threads, running),
-                            null,
+                            new Metrics(),
                             null);
             KeepAlive keepAlive = new KeepAlive(new RegionCalls(env, null));
             for (int start = 1; start <= 2_000; start++) {
