@@ -43,6 +43,9 @@ final class Coordinator {
     /// A node's use shows the leaders that it was given only after some rounds; until then it looks idler than it is.
     private static final int ROUNDS_PER_SPREAD = 10;
 
+    /// Spreading is at rest after so many of its rounds without an operator. New leaders have settled after three.
+    private static final int BALANCED_SPREADS = 5;
+
     /// A node is removed after so many rounds without a replica, by when operators in flight have taken effect.
     private static final int DRAINED_ROUNDS_MIN = 3;
 
@@ -58,6 +61,10 @@ final class Coordinator {
     private Home home;
     private long rounds;
     private long plannedRound;
+
+    /// The rounds of spreading since the last operator, while some node has been short of capacity.
+    private long quietSpreads;
+
     private final LongAdder plans;
 
     /// Those of the last plan, if it had all reports and found nothing to do.
@@ -118,6 +125,7 @@ final class Coordinator {
     void rest() {
         home = new Home(env.node());
         settled = null;
+        quietSpreads = 0;
     }
 
     void round(Roster roster) {
@@ -133,9 +141,13 @@ final class Coordinator {
                         rules,
                         goal);
         boolean maySpread = rounds % ROUNDS_PER_SPREAD == 0;
+        boolean isAnyShort = inputs.nodes().stream().anyMatch(NodeInputs::isShort);
+        if (maySpread) {
+            quietSpreads = isAnyShort ? quietSpreads + 1 : 0;
+        }
         if (!inputs.equals(settled)
                 || rounds - plannedRound > SKIPPED_ROUNDS_MAX
-                || (maySpread && inputs.nodes().stream().anyMatch(NodeInputs::isShort))) {
+                || (maySpread && isAnyShort)) {
             plannedRound = rounds;
             settled = null;
             plan(roster, inputs, maySpread);
@@ -160,10 +172,12 @@ final class Coordinator {
                         inputs.rules(),
                         regions.regions().limits(),
                         inputs.goal(),
-                        maySpread);
+                        maySpread,
+                        quietSpreads > BALANCED_SPREADS);
         TreeMap<NodeId, List<Operator>> byLeader = new TreeMap<>();
         for (Operator operator : Scheduler.plan(state)) {
             byLeader.computeIfAbsent(operator.leader(), _ -> new ArrayList<>()).add(operator);
+            quietSpreads = 0;
         }
         byLeader.forEach((node, operators) -> noteSpread(roster.sightOf(node), operators));
         callAll(PlacementWire.OPERATORS, byLeader);

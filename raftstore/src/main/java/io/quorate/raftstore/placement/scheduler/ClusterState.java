@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rules null while they are unknown; then nothing moves for capacity or balance
 /// @param goal null if leaders stay where they are
 /// @param maySpread whether leaders may be moved for capacity in this round
+/// @param isBalanced whether spreading has come to rest although nodes are still short of capacity
 public record ClusterState(
         Roster roster,
         List<StoreReport> reports,
@@ -32,7 +33,8 @@ public record ClusterState(
         @Nullable PlacementRules rules,
         PlacedRegions.Limits limits,
         Home.@Nullable Goal goal,
-        boolean maySpread) {
+        boolean maySpread,
+        boolean isBalanced) {
 
     /// Whether every live node reported, so that counts of replicas and leaders can be compared.
     public boolean isComplete() {

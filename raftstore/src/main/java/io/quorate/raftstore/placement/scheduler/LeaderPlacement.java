@@ -20,6 +20,10 @@ final class LeaderPlacement {
     /// Use is noisy: the gap between two nodes must exceed a group's use by so many percent.
     private static final double USE_MARGIN = 10;
 
+    /// The margin once spreading has come to rest. Without this hysteresis, noise would sooner or later exceed any gap that is just
+    /// within the margin.
+    private static final double BALANCED_MARGIN = 20;
+
     /// From this use on, requests queue. Every percent of a gap is then lost throughput, so half the margin is enough for a move
     /// that copies nothing.
     private static final double SATURATED = 95;
@@ -139,14 +143,14 @@ final class LeaderPlacement {
         return plan.targets.isOpen(target) && leaver != null && group.keepsSpread(leaver, target);
     }
 
-    private static @Nullable StoreTally leastUsed(PlannedGroup group, List<StoreTally> nodes) {
+    private @Nullable StoreTally leastUsed(PlannedGroup group, List<StoreTally> nodes) {
         return nodes.stream()
                 .filter(node -> relieves(group, node))
                 .min(Comparator.comparingDouble(node -> node.use))
                 .orElse(null);
     }
 
-    private static boolean relieves(PlannedGroup group, StoreTally target) {
+    private boolean relieves(PlannedGroup group, StoreTally target) {
         StoreTally source = group.leader;
         Usage from = source.usage;
         Usage to = target.usage;
@@ -154,7 +158,7 @@ final class LeaderPlacement {
                 && to != null
                 && group.mayBeLedBy(target)
                 && (source.isHome || source.load - target.load > group.load)
-                && gap(source, target)
+                && gap(plan, source, target)
                                 + (from.sustained() >= SATURATED && group.isReadyOn(target)
                                         ? USE_MARGIN / 2
                                         : 0)
@@ -162,7 +166,7 @@ final class LeaderPlacement {
     }
 
     /// By how much the use of `source` surely exceeds that of `target`; negative if that cannot take its leaders.
-    static double gap(StoreTally source, StoreTally target) {
+    static double gap(Plan plan, StoreTally source, StoreTally target) {
         Usage from = source.usage;
         Usage to = target.usage;
         if (from == null
@@ -174,7 +178,9 @@ final class LeaderPlacement {
         }
 
         // A passing dip in the target's use is no reason to move.
-        return source.use - Math.max(target.use, to.sustained()) - USE_MARGIN;
+        return source.use
+                - Math.max(target.use, to.sustained())
+                - (plan.isBalanced ? BALANCED_MARGIN : USE_MARGIN);
     }
 
     private static ByteSlice startOf(PlannedGroup group) {

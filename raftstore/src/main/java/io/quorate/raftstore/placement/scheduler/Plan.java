@@ -46,6 +46,9 @@ final class Plan {
     /// The nodes that are neither dead nor being decommissioned.
     final long stayingNodes;
 
+    /// See [ClusterState#isBalanced].
+    final boolean isBalanced;
+
     final Targets targets;
     final Slices slices;
     final LeaderZones zones;
@@ -60,6 +63,7 @@ final class Plan {
 
     Plan(ClusterState state) {
         this.state = state;
+        isBalanced = state.isBalanced();
         for (NodeId node : state.roster().nodes().keySet()) {
             if (store(node).isUsable) {
                 usable.add(store(node));

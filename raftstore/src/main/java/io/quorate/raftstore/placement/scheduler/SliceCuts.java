@@ -103,7 +103,7 @@ final class SliceCuts {
         int receivers = 0;
         double gapMax = 0;
         for (StoreTally target : plan.usable) {
-            double gap = LeaderPlacement.gap(source, target);
+            double gap = LeaderPlacement.gap(plan, source, target);
             if (gap > PART_USE_MIN && reference.mayBeLedBy(target)) {
                 receivers++;
                 gapMax = Math.max(gapMax, gap);

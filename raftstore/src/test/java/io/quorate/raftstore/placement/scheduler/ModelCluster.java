@@ -414,7 +414,8 @@ final class ModelCluster {
                 rules,
                 limits,
                 goal,
-                rounds++ % 10 == 0);
+                rounds++ % 10 == 0,
+                false);
     }
 
     /// Runs until the scheduler wants nothing, losing one operator in five.

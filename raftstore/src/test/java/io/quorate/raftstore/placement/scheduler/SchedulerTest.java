@@ -224,7 +224,8 @@ class SchedulerTest {
                 PlacementRules.NONE,
                 PlacedRegions.Limits.NONE,
                 null,
-                true);
+                true,
+                false);
     }
 
     private static StoreReport report(String members) {
