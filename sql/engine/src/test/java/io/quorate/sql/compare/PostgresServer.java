@@ -10,27 +10,35 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A PostgreSQL 15 of its own, over an empty database in a folder that goes with it. It listens on a
+/// A PostgreSQL server of its own, over an empty database in a folder that goes with it. It listens on a
 /// socket in that folder, so no port is taken.
 public final class PostgresServer implements AutoCloseable {
-    private static final Path PROGRAMS =
-            Path.of(System.getProperty("quorate.postgres", "/usr/lib/postgresql/15/bin"));
+    /// The major version that Quorate follows.
+public static final int REFERENCE = 15;
 
     /// Some generated queries would take it minutes.
     private static final String TIMEOUT = "10s";
 
     private final Path folder;
+private final int major;
 
-    private PostgresServer(Path folder) {
+    private PostgresServer(Path folder, int major) { this.major = major;
         this.folder = folder;
     }
 
     /// Empty, and said so, where there is no PostgreSQL 15.
     public static Optional<PostgresServer> start() throws IOException, InterruptedException {
-        if (!Files.isExecutable(PROGRAMS.resolve("initdb"))) {
+        return start(REFERENCE); }
+
+/// Empty if that major version is not installed.
+public static Optional<PostgresServer> start(int major) throws IOException, InterruptedException { return start(major, "quorate"); }
+
+/// [#connect] needs a role named `quorate`.
+public static Optional<PostgresServer> start(int major, String superuser) throws IOException, InterruptedException {
+if (!Files.isExecutable(program(major, "initdb"))) {
             System.err.println(
                     "SKIPPED: nothing is compared with PostgreSQL, for there is none in "
-                            + PROGRAMS);
+                            + programs(major));
             return Optional.empty();
         }
         Path folder = Files.createTempDirectory("quorate-postgres");
@@ -41,14 +49,9 @@ public final class PostgresServer implements AutoCloseable {
                             .getUserPrincipalLookupService()
                             .lookupPrincipalByName("postgres"));
         }
-        PostgresServer server = new PostgresServer(folder);
+        PostgresServer server = new PostgresServer(folder, major);
         String data = server.data();
-        run(
-                "initdb",
-                "-D",
-                data,
-                "-U",
-                "quorate",
+        server.run("initdb", "-D", data, "-U", superuser,
                 "-A",
                 "trust",
                 "-E",
@@ -61,7 +64,7 @@ public final class PostgresServer implements AutoCloseable {
                         + TIMEOUT
                         + " -c unix_socket_directories="
                         + folder;
-        run(
+        server.run(
                 "pg_ctl",
                 "-D",
                 data,
@@ -76,8 +79,11 @@ public final class PostgresServer implements AutoCloseable {
 
     /// The path of one of PostgreSQL's programs, such as `pg_dump`.
     public static Path program(String name) {
-        return PROGRAMS.resolve(name);
-    }
+        return program(REFERENCE, name); }
+
+public static Path program(int major, String name) { return programs(major).resolve(name); }
+
+private static Path programs(int major) { return Path.of(System.getProperty(major == REFERENCE ? "quorate.postgres" : "quorate.postgres" + major, "/usr/lib/postgresql/" + major + "/bin")); }
 
     /// What `--host` takes; the port is the default one.
     public String host() {
@@ -97,13 +103,13 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     /// PostgreSQL refuses to run as root.
-    private static void run(String program, String... arguments)
+    private void run(String program, String... arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         if (isRoot()) {
             command.addAll(List.of("runuser", "-u", "postgres", "--"));
         }
-        command.add(PROGRAMS.resolve(program).toString());
+        command.add(program(major, program).toString());
         command.addAll(List.of(arguments));
         Process process =
                 new ProcessBuilder(command)

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// With `-Dquorate.record=a,b`, runs the session scripts `a.txt` and `b.txt` on PostgreSQL and writes its
-/// answer under each statement that has no `----` yet. Existing answers stay.
+/// answer under each statement that has no `----` yet. Existing answers stay. A script that begins with
+/// `# PostgreSQL 18` runs on that version.
 @EnabledIfSystemProperty(named = "quorate.record", matches = ".+")
 class ScriptRecordingTest {
     @Test
@@ -22,7 +23,7 @@ class ScriptRecordingTest {
         for (String name : System.getProperty("quorate.record").split(",")) {
             Path script = folder.resolve(name + ".txt");
             assertThat(script).exists();
-            try (PostgresServer server = PostgresServer.start().orElseThrow();
+            try (PostgresServer server = PostgresServer.start(majorOf(script)).orElseThrow();
                     PostgresConnection postgres = server.connect()) {
                 List<String> blocks = new ArrayList<>();
                 for (String block : Files.readString(script).strip().split("\n\n+")) {
@@ -33,7 +34,9 @@ class ScriptRecordingTest {
         }
     }
 
-    private static String answered(String block, PostgresConnection postgres) {
+    private static int majorOf(Path script) throws IOException { return Files.readString(script).startsWith("# PostgreSQL 18") ? 18 : PostgresServer.REFERENCE; }
+
+private static String answered(String block, PostgresConnection postgres) {
         String[] parts = block.split("\n----", 2);
         List<String> answer = postgres.transcribe(parts[0]);
         return parts.length == 2 ? block : block + "\n----\n" + String.join("\n", answer);
