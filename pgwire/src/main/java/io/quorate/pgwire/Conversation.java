@@ -19,7 +19,7 @@ import io.quorate.sql.internal.pipeline.PipelinedSession;
 import io.quorate.sql.internal.replication.ReplicationSession;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ final class Conversation {
     private Map<String, String> settingsSeen = Map.of();
 
     private final Clock clock;
-    private final BooleanSupplier shuttingDown;
+    private final Supplier<@Nullable QuorateException> termination;
     private final UnaryOperator<QuorateException> diagnosis;
     private final ConnectionDrain drain;
     private final Portals portals;
@@ -58,13 +58,13 @@ final class Conversation {
             ReplyWriter reply,
             RowDescriptions descriptions,
             Map<String, String> reported,
-            BooleanSupplier shuttingDown,
+            Supplier<@Nullable QuorateException> termination,
             UnaryOperator<QuorateException> diagnosis,
             ConnectionDrain drain) {
         this.drain = drain;
         this.diagnosis = diagnosis;
         this.clock = clock;
-        this.shuttingDown = shuttingDown;
+        this.termination = termination;
         this.session = session;
         this.io = io;
         this.reply = reply;
@@ -437,12 +437,13 @@ final class Conversation {
             // Nothing may go on from a transaction whose outcome nobody knows.
             throw error;
         }
-        if (shuttingDown.getAsBoolean()
+        QuorateException reason = termination.get();
+        if (reason != null
                 && (error.code() == ErrorCode.QUERY_CANCELED
                         || error.code() == ErrorCode.CONNECTION_FAILURE
                         || error.code() == ErrorCode.ADMIN_SHUTDOWN)) {
             // Clients retry after 57P01, but not after a cancel.
-            throw terminated();
+            throw reason;
         }
         if (drain.hasEnded()) {
             throw error;

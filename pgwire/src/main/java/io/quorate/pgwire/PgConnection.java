@@ -46,7 +46,7 @@ final class PgConnection implements Client {
     private final ReplyWriter reply = new ReplyWriter(new ByteWriter(8192));
     private final RowDescriptions descriptions;
     private final Promise<Boolean> ended = new Promise<>();
-    private volatile boolean shuttingDown;
+    private volatile @Nullable QuorateException termination;
     private volatile boolean isDrainable;
     private volatile @Nullable Session current;
 
@@ -142,7 +142,12 @@ final class PgConnection implements Client {
     /// Ends the connection from outside: the client gets 57P01.
     @Override
     public void disconnect() {
-        shuttingDown = true;
+        disconnect(Conversation.terminated());
+    }
+
+    @Override
+    public void disconnect(QuorateException reason) {
+        termination = reason;
         Session session = current;
         if (session != null) {
             session.abandon();
@@ -288,15 +293,16 @@ final class PgConnection implements Client {
                         reply,
                         descriptions,
                         reported,
-                        () -> shuttingDown,
+                        () -> termination,
                         engine::diagnose,
                         new ConnectionDrain(env.clock(), session, this::drainPhase));
         try {
             boolean open = true;
             while (open) {
                 FrontendMessage message = conversation.awaitMessage();
-                if (shuttingDown) {
-                    throw Conversation.terminated();
+                QuorateException reason = termination;
+                if (reason != null) {
+                    throw reason;
                 }
                 open = session.attend(() -> takeRun(conversation, message));
             }
@@ -310,7 +316,7 @@ final class PgConnection implements Client {
     /// cancel between two of them is not lost. False when the connection is over.
     private boolean takeRun(Conversation conversation, FrontendMessage first) {
         for (FrontendMessage message = first; conversation.take(message); message = io.next()) {
-            if (!leadsOn(message) || io.peek() == null || shuttingDown) {
+            if (!leadsOn(message) || io.peek() == null || termination != null) {
                 return true;
             }
         }

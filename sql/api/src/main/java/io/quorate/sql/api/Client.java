@@ -1,5 +1,6 @@
 package io.quorate.sql.api;
 
+import io.quorate.common.error.QuorateException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,4 +50,9 @@ public interface Client {
     /// Ends its connection, and with it the session: it gets ADMIN_SHUTDOWN. From any thread; does not
     /// wait for the end.
     void disconnect();
+
+    /// As [#disconnect()], with another error for the client.
+    default void disconnect(QuorateException reason) {
+        disconnect();
+    }
 }

@@ -77,19 +77,19 @@ public sealed interface BoundStatement {
     ///     matches, all NULL where it matches none
     /// @param branches over the source's row; of those for a row the first whose condition holds is done
     /// @param reached as in [BoundInsert]
+    /// @param returning over the source's row with the values and key that the action leaves, or deletes, followed by the
+    ///     action's name
     record BoundMerge(
             List<Rel.CommonTable> with,
             TableDescriptor table,
             Rel source,
             List<MergeBranch> branches,
             List<BoundTable> reached,
+            boolean returns,
+            List<Expr> returning,
+            List<OutputColumn> columns,
             List<SqlType> parameterTypes)
-            implements BoundStatement {
-        @Override
-        public List<OutputColumn> columns() {
-            return List.of();
-        }
-    }
+            implements BoundStatement {}
 
     /// @param matched whether it is for rows with a match, or for those without
     /// @param condition null for always
@@ -220,6 +220,9 @@ public sealed interface BoundStatement {
                             mapping.apply(merge.source),
                             merge.branches,
                             merge.reached,
+                            merge.returns,
+                            merge.returning,
+                            merge.columns,
                             merge.parameterTypes);
         };
     }
@@ -231,7 +234,7 @@ public sealed interface BoundStatement {
             case BoundInsert insert -> insert.returns();
             case BoundUpdate update -> update.returns();
             case BoundDelete delete -> delete.returns();
-            case BoundMerge merge -> false;
+            case BoundMerge merge -> merge.returns();
         };
     }
 }

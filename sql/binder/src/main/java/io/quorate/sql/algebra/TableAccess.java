@@ -67,7 +67,7 @@ public record TableAccess(
                         change(delete.with(), delete.source(), delete.returning());
                 case BoundStatement.BoundMerge merge -> {
                     checks(merge.reached());
-                    change(merge.with(), merge.source(), List.of());
+                    change(merge.with(), merge.source(), merge.returning());
                     merge.branches().forEach(this::branch);
                 }
             }

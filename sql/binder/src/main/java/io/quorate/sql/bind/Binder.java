@@ -155,8 +155,7 @@ public final class Binder {
 
     static Bound bindWhole(Statement statement, Binding binding) {
         binding.allowChangesIn(
-                withOf(statement),
-                (change, scope, position) -> changeInWith(binding, change, scope, position));
+                withOf(statement), (change, scope) -> changeInWith(binding, change, scope));
         BoundStatement bound = binding.within(statement, () -> byKind(binding, statement));
         if (bound.columns().size() > COLUMNS_MAX) {
             throw new QuorateException(
@@ -192,17 +191,12 @@ public final class Binder {
         };
     }
 
-    private static BoundStatement changeInWith(
-            Binding binding, DataStatement change, Scope scope, int position) {
+    private static BoundStatement changeInWith(Binding binding, DataStatement change, Scope scope) {
         return switch (change) {
             case DataStatement.Insert insert -> new InsertBinder(binding, scope).bind(insert);
             case DataStatement.Update update -> new ChangeBinder(binding, scope).bind(update);
             case DataStatement.Delete delete -> new ChangeBinder(binding, scope).bind(delete);
-            case DataStatement.Merge merge ->
-                    throw Errors.error(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "MERGE not supported in WITH query",
-                            position);
+            case DataStatement.Merge merge -> new MergeBinder(binding, scope).bind(merge);
         };
     }
 

@@ -4,11 +4,13 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.ExprVersions;
 import io.quorate.sql.catalog.reference.BoundSql;
+import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.ast.With;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
@@ -41,6 +43,10 @@ public final class DefinitionVersions {
                             BoundSql.columnIndex(column.last()) >= 0,
                             ClusterFeature.REPEATED_COLUMN_NAMES);
             case Query query -> required.addIf(query.withTies(), ClusterFeature.WITH_TIES);
+            case DataStatement.Merge merge ->
+                    required.addIf(!merge.returning().isEmpty(), ClusterFeature.MERGE_RETURNING);
+            case With.CommonTable table when table.statement() instanceof DataStatement.Merge ->
+                    required.addIf(true, ClusterFeature.MERGE_RETURNING);
             case TypeName name -> {
                 SqlType type = Types.byName(name.name().last());
                 if (type != null && !resolution.userTypes.containsKey(name)) {

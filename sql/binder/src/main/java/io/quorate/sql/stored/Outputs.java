@@ -16,6 +16,7 @@ final class Outputs {
             case DataStatement.Insert insert -> insert.returning();
             case DataStatement.Update update -> update.returning();
             case DataStatement.Delete delete -> delete.returning();
+            case DataStatement.Merge merge -> merge.returning();
             default -> List.of();
         };
     }
@@ -49,6 +50,15 @@ final class Outputs {
                             delete.table(),
                             delete.using(),
                             delete.where(),
+                            items,
+                            0);
+            case DataStatement.Merge merge ->
+                    new DataStatement.Merge(
+                            merge.with(),
+                            merge.table(),
+                            merge.source(),
+                            merge.on(),
+                            merge.branches(),
                             items,
                             0);
             default -> node;

@@ -6,7 +6,6 @@ import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
-import io.quorate.sql.catalog.RoleDescriptor.Membership;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -88,14 +87,22 @@ public final class Principal {
         return isSuperuser || inherited.contains(role);
     }
 
-    /// Whether it could SET ROLE to that role.
+    /// Directly or not, with any options.
     public boolean isMemberOf(long role) {
         return hasPrivilegesOf(role) || RoleDirectory.groups(schema, oid, false).contains(role);
     }
 
+    public boolean maySetRole(long role) {
+        return isSuperuser || RoleDirectory.settable(schema, oid).contains(role);
+    }
+
+    /// Throws unless it is a member that may SET ROLE.
     public void requireMemberOf(RoleDescriptor role) {
         if (!isMemberOf(role.oid())) {
             throw refusal("must be member of role \"" + role.name() + "\"");
+        }
+        if (!maySetRole(role.oid())) {
+            throw refusal("must be able to SET ROLE \"" + role.name() + "\"");
         }
     }
 
@@ -106,8 +113,9 @@ public final class Principal {
                         .map(group -> RoleDirectory.find(schema, group))
                         .anyMatch(group ->
                                 group != null
-                                        && group.memberships()
-                                                .contains(new Membership(role, true)));
+                                        && group.memberships().stream()
+                                                .anyMatch(each ->
+                                                        each.role() == role && each.admin()));
     }
 
     public boolean owns(Securable object) {
@@ -120,6 +128,11 @@ public final class Principal {
         if (!owns(object)) {
             throw object.notOwned();
         }
+    }
+
+    /// Whether it may run ANALYZE, REINDEX, CLUSTER and REFRESH on a relation.
+    public boolean mayMaintain(Securable object) {
+        return owns(object) || has(Right.MAINTAIN, object);
     }
 
     /// On the object as a whole.
@@ -232,8 +245,11 @@ public final class Principal {
                         || inherited.contains(grant.grantee()));
     }
 
-    /// Through `pg_read_all_data` or `pg_write_all_data`.
+    /// Through `pg_read_all_data`, `pg_write_all_data` or `pg_maintain`.
     private boolean hasOnAll(Right right, Kind kind) {
+        if (right == Right.MAINTAIN) {
+            return inherited.contains(RoleDirectory.MAINTAIN);
+        }
         boolean reads = inherited.contains(RoleDirectory.READ_ALL_DATA);
         boolean writes = inherited.contains(RoleDirectory.WRITE_ALL_DATA);
         return switch (kind) {

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The roles of a cluster: the stored ones, and the built-in ones under PostgreSQL's oids.
@@ -34,17 +36,40 @@ public final class RoleDirectory {
     static final long READ_ALL_DATA = 6181;
     static final long WRITE_ALL_DATA = 6182;
     static final long SIGNAL_BACKEND = 4200;
+    public static final long CHECKPOINT = 4544;
+    public static final long MAINTAIN = 6337;
+
+    /// They exist so that dumps restore. What they allow in PostgreSQL is absent here, open to all, or for superusers only.
+    public static final List<RoleDescriptor> WITHOUT_EFFECT =
+            List.of(
+                    predefined(3374, "pg_read_all_settings"),
+                    predefined(3377, "pg_stat_scan_tables"),
+                    predefined(4550, "pg_use_reserved_connections"),
+                    predefined(4569, "pg_read_server_files"),
+                    predefined(4570, "pg_write_server_files"),
+                    predefined(4571, "pg_execute_server_program"),
+                    predefined(6304, "pg_create_subscription"),
+                    predefined(6392, "pg_signal_autovacuum_worker"));
 
     private static final List<RoleDescriptor> BUILT_IN =
-            List.of(
-                    RoleDescriptor.of(SUPERUSER, SUPERUSER_NAME, EnumSet.allOf(Attribute.class)),
-                    predefined(MONITOR, "pg_monitor")
-                            .withMemberships(List.of(new Membership(READ_ALL_STATS, false))),
-                    predefined(READ_ALL_STATS, "pg_read_all_stats"),
-                    predefined(SIGNAL_BACKEND, "pg_signal_backend"),
-                    predefined(DATABASE_OWNER, "pg_database_owner"),
-                    predefined(READ_ALL_DATA, "pg_read_all_data"),
-                    predefined(WRITE_ALL_DATA, "pg_write_all_data"));
+            Stream.concat(
+                            Stream.of(
+                                    RoleDescriptor.of(
+                                            SUPERUSER,
+                                            SUPERUSER_NAME,
+                                            EnumSet.allOf(Attribute.class)),
+                                    predefined(MONITOR, "pg_monitor")
+                                            .withMemberships(
+                                                    List.of(new Membership(READ_ALL_STATS, false))),
+                                    predefined(READ_ALL_STATS, "pg_read_all_stats"),
+                                    predefined(SIGNAL_BACKEND, "pg_signal_backend"),
+                                    predefined(DATABASE_OWNER, "pg_database_owner"),
+                                    predefined(READ_ALL_DATA, "pg_read_all_data"),
+                                    predefined(WRITE_ALL_DATA, "pg_write_all_data"),
+                                    predefined(CHECKPOINT, "pg_checkpoint"),
+                                    predefined(MAINTAIN, "pg_maintain")),
+                            WITHOUT_EFFECT.stream())
+                    .toList();
 
     private RoleDirectory() {}
 
@@ -102,8 +127,18 @@ public final class RoleDirectory {
 
     /// A role and those that it is a member of, directly or not, nearest first.
     ///
-    /// @param inheritedOnly whether to stop at roles with NOINHERIT
+    /// @param inheritedOnly whether to follow only memberships that pass privileges on
     public static Set<Long> groups(Schema schema, long role, boolean inheritedOnly) {
+        return reach(schema, role, inheritedOnly ? RoleDescriptor::inherits : (_, _) -> true);
+    }
+
+    /// A role and those to which it may SET ROLE.
+    static Set<Long> settable(Schema schema, long role) {
+        return reach(schema, role, (_, membership) -> membership.maySet());
+    }
+
+    private static Set<Long> reach(
+            Schema schema, long role, BiPredicate<RoleDescriptor, Membership> follows) {
         long databaseOwner = Acls.owner(schema, schema.databaseOid());
         Set<Long> reached = new LinkedHashSet<>();
         Deque<Long> open = new ArrayDeque<>(List.of(role));
@@ -112,8 +147,10 @@ public final class RoleDirectory {
             if (next == null || !reached.add(next.oid())) {
                 continue;
             }
-            if (!inheritedOnly || next.has(Attribute.INHERIT)) {
-                next.memberships().forEach(membership -> open.add(membership.role()));
+            for (Membership membership : next.memberships()) {
+                if (follows.test(next, membership)) {
+                    open.add(membership.role());
+                }
             }
             if (next.oid() == databaseOwner) {
                 open.add(DATABASE_OWNER);

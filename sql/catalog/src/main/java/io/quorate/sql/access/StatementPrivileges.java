@@ -143,6 +143,7 @@ public final class StatementPrivileges {
     private void lock(
             @Nullable Relation relation, Set<Right> any, Principal by, Set<Long> seenViews) {
         if (relation != null
+                && !by.has(Right.MAINTAIN, Securable.of(relation))
                 && any.stream().noneMatch(right -> by.has(right, Securable.of(relation)))) {
             throw Securable.of(relation).denied();
         }
@@ -177,25 +178,38 @@ public final class StatementPrivileges {
                     vacuum.targets().forEach(target -> named.relation(target.table()));
             case UtilityStatement.CheckTables check ->
                     check.tables().forEach(table -> requireOwner(ObjectKind.TABLE, table));
-            case UtilityStatement.Rebuild(String command, boolean _, QualifiedName name, int _)
-                    when name != null ->
-                    requireOwner(
-                            switch (command) {
-                                case "reindex schema" -> ObjectKind.SCHEMA;
-                                case "reindex database", "reindex system" -> ObjectKind.DATABASE;
-                                default -> ObjectKind.TABLE;
-                            },
-                            name);
+            case UtilityStatement.Rebuild rebuild -> reindex(rebuild.command(), rebuild.name());
             case UtilityStatement.Flashback _ -> {
                 // Its tables may exist only in the past, so it checks as it goes.
             }
             case UtilityStatement.AlterSystem _ -> throw superuserOnly("run ALTER SYSTEM");
-            case UtilityStatement.Checkpoint _ ->
+            case UtilityStatement.Checkpoint _ -> {
+                if (!principal.hasPrivilegesOf(RoleDirectory.CHECKPOINT)) {
                     throw Principal.refusal(
                             "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
+                }
+            }
             case UtilityStatement.AlterNode _, UtilityStatement.DrainNode _ ->
                     throw superuserOnly("run ALTER NODE");
             default -> throw superuserOnly("run this statement");
+        }
+    }
+
+    private void reindex(String command, QualifiedName name) {
+        if (command.equals("reindex table") || command.equals("reindex index")) {
+            requireMaintainer(name);
+        } else if (!principal.hasPrivilegesOf(RoleDirectory.MAINTAIN)) {
+            requireOwner(
+                    command.equals("reindex schema") ? ObjectKind.SCHEMA : ObjectKind.DATABASE,
+                    name);
+        }
+    }
+
+    private void requireMaintainer(QualifiedName relation) {
+        for (Securable object : objects(ObjectKind.TABLE, relation)) {
+            if (!principal.mayMaintain(object)) {
+                throw object.notOwned();
+            }
         }
     }
 
@@ -285,7 +299,7 @@ public final class StatementPrivileges {
             case ObjectStatement.RefreshCollation refresh ->
                     requireOwner(ObjectKind.COLLATION, refresh.name());
             case ObjectStatement.RefreshMaterializedView refresh ->
-                    requireOwner(ObjectKind.TABLE, refresh.name());
+                    requireMaintainer(refresh.name());
             case ObjectStatement.AlterSequence alter ->
                     requireOwner(ObjectKind.SEQUENCE, alter.name());
             case ObjectStatement.AlterComposite alter ->
@@ -315,7 +329,9 @@ public final class StatementPrivileges {
                 // They check as they go, as DROP and COMMENT ON do for a policy.
             }
             case ObjectStatement.Drop drop when drop.kind() == ObjectKind.POLICY -> {}
-            case ObjectStatement.CommentOn comment when comment.kind() == ObjectKind.POLICY -> {}
+            case ObjectStatement.CommentOn comment
+                    when comment.kind() == ObjectKind.POLICY
+                            || comment.kind() == ObjectKind.ROLE -> {}
             case ObjectStatement.CommentOn comment -> requireOwner(comment.kind(), comment.name());
             case ObjectStatement.Drop drop ->
                     drop.names().forEach(name -> objects(drop.kind(), name).forEach(this::drop));
@@ -328,6 +344,14 @@ public final class StatementPrivileges {
                     requireOwner(ObjectKind.DATABASE, nameOf(alter.name()));
             case ObjectStatement.DropDatabase drop ->
                     requireOwner(ObjectKind.DATABASE, nameOf(drop.name()));
+            case ObjectStatement.Tuning tuning -> {
+                if (tuning.table() != null) {
+                    requireMaintainer(tuning.table());
+                }
+            }
+            case ObjectStatement.UpdateExtension _ -> {
+                // It changes nothing.
+            }
             case ObjectStatement.CreateExtension create -> {
                 String name = create.name().text();
                 if (schema.database().extension(name) == null

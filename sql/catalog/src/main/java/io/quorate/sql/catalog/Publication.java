@@ -2,6 +2,7 @@ package io.quorate.sql.catalog;
 
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.copy.RecordCopy;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param actions in the order of their declaration
 /// @param isViaRoot whether a partition's changes are those of its topmost published ancestor
+/// @param includesGenerated whether a table without a column list is published with its generated columns
 /// @param tables in order of the tables' oids
 public record Publication(
         long oid,
@@ -19,6 +21,7 @@ public record Publication(
         boolean isForAllTables,
         List<Action> actions,
         boolean isViaRoot,
+        boolean includesGenerated,
         List<Member> tables,
         List<SchemaMember> schemas)
         implements CatalogObject {
@@ -66,7 +69,10 @@ public record Publication(
     public record Route(
             Publication publication, TableDescriptor target, int level, @Nullable Member member) {
         public List<Integer> columnIds() {
-            return member == null ? List.of() : member.columnIds();
+            List<Integer> listed = member == null ? List.of() : member.columnIds();
+            return listed.isEmpty() && publication.includesGenerated
+                    ? target.visibleColumns().stream().map(ColumnDescriptor::id).toList()
+                    : listed;
         }
 
         public @Nullable String filter() {
@@ -160,12 +166,32 @@ public record Publication(
 
     public Publication withOptions(List<Action> newActions, boolean viaRoot) {
         return new Publication(
-                oid, name, owner, isForAllTables, newActions, viaRoot, tables, schemas);
+                oid,
+                name,
+                owner,
+                isForAllTables,
+                newActions,
+                viaRoot,
+                includesGenerated,
+                tables,
+                schemas);
+    }
+
+    public Publication withGenerated(boolean areIncluded) {
+        return RecordCopy.of(this).set(Publication::includesGenerated).to(areIncluded).build();
     }
 
     public Publication withMembers(List<Member> newTables, List<SchemaMember> newSchemas) {
         return new Publication(
-                oid, name, owner, isForAllTables, actions, isViaRoot, newTables, newSchemas);
+                oid,
+                name,
+                owner,
+                isForAllTables,
+                actions,
+                isViaRoot,
+                includesGenerated,
+                newTables,
+                newSchemas);
     }
 
     @Override

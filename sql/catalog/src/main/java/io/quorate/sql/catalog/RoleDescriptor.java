@@ -47,8 +47,18 @@ public record RoleDescriptor(
         BYPASSRLS
     }
 
+    /// One grant of a role. A member has at most one from each grantor, and their options add up.
+    ///
     /// @param admin whether the member may make others members
-    public record Membership(long role, boolean admin) {}
+    /// @param inherit whether the member has the role's privileges; null to follow its attribute INHERIT
+    /// @param maySet whether the member may SET ROLE to it
+    /// @param grantor of GRANTED BY, or else the first superuser. It may have been dropped since
+    public record Membership(
+            long role, boolean admin, @Nullable Boolean inherit, boolean maySet, long grantor) {
+        public Membership(long role, boolean admin) {
+            this(role, admin, null, true, SUPERUSER);
+        }
+    }
 
     /// An entry of ALTER DEFAULT PRIVILEGES. It has no effect once its database or schema is gone.
     ///
@@ -86,6 +96,16 @@ public record RoleDescriptor(
 
     public boolean has(Attribute attribute) {
         return attributes.contains(attribute);
+    }
+
+    public boolean inherits(Membership membership) {
+        return membership.inherit() == null ? has(Attribute.INHERIT) : membership.inherit();
+    }
+
+    /// Whether some membership has more than ADMIN.
+    public boolean hasMembershipOptions() {
+        return memberships.stream()
+                .anyMatch(each -> !each.equals(new Membership(each.role(), each.admin())));
     }
 
     public RoleDescriptor withName(String newName) {

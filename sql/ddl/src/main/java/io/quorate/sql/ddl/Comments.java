@@ -18,6 +18,7 @@ import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
+import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
@@ -36,11 +37,25 @@ final class Comments {
     static void comment(ObjectStatement.CommentOn statement, DdlSession session) {
         SchemaTransaction changes = session.changes();
         Schema schema = changes.known();
+        if (statement.kind() == ObjectKind.CONSTRAINT
+                && namesNotNull(statement.name(), schema, session)) {
+            session.notice("01000", "a comment on a NOT NULL constraint is not kept");
+            return;
+        }
         CommentTarget target = target(statement, schema, session);
         String text = statement.comment();
         // PostgreSQL, too, takes an empty comment for none.
         String none = target.hasInitialComment() ? "" : null;
         changes.comment(target, text == null || text.isEmpty() ? none : text);
+    }
+
+    /// Whether the name is of the form that PostgreSQL 18 gives to a NOT NULL constraint.
+    private static boolean namesNotNull(QualifiedName name, Schema schema, DdlSession session) {
+        return owner(name, schema, session) instanceof TableDescriptor table
+                && !table.hasConstraint(name.last())
+                && table.visibleColumns().stream()
+                        .anyMatch(each ->
+                                each.notNull() && name.last().endsWith(each.name() + "_not_null"));
     }
 
     private static CommentTarget target(
@@ -52,6 +67,7 @@ final class Comments {
                             CommentTarget.RELATION,
                             relationOid(statement.kind(), name, schema, session),
                             0);
+            case ROLE -> Roles.commented(String.join(".", name.parts()), session).address();
             case COLUMN -> column(name, schema, session);
             case CONSTRAINT -> constraint(name, schema, session);
             case TRIGGER ->
@@ -63,8 +79,7 @@ final class Comments {
             case TYPE, DOMAIN -> type(statement.kind(), name, schema, session).address();
             case DOMAIN_CONSTRAINT -> domainConstraint(name, schema, session);
             default -> {
-                if (CatalogKind.of(statement.kind()) == null
-                        || statement.kind() == ObjectKind.ROLE) {
+                if (CatalogKind.of(statement.kind()) == null) {
                     throw DdlErrors.unsupported(
                             "COMMENT ON " + statement.kind().sql(), statement.position());
                 }

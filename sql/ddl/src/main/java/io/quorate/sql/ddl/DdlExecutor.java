@@ -475,6 +475,22 @@ public final class DdlExecutor {
                 && HashSharding.isIn(options)) {
             return reshard(statement.name(), options, 0, session);
         }
+        Relation found = Relations.find(statement.name(), session);
+        if (found == null
+                && StorageHints.acceptOnIndexOrSequence(statement.name(), first, session)) {
+            return true;
+        }
+        if (first instanceof AlterAction.SetStorage || first instanceof AlterAction.ResetStorage) {
+            if (found == null) {
+                return false;
+            }
+            if (found instanceof ViewDescriptor view
+                    && (statement.kind() == ObjectKind.VIEW
+                            || statement.kind() == ObjectKind.TABLE)) {
+                Views.changeOptions(view, first, session);
+                return true;
+            }
+        }
         if (statement.kind() != ObjectKind.TABLE
                 && statement.kind() != ObjectKind.MATERIALIZED_VIEW) {
             throw DdlErrors.unsupported(

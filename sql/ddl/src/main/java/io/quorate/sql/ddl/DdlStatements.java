@@ -26,7 +26,9 @@ import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.table.NotNullConstraints;
 import io.quorate.sql.ddl.table.SequenceChanges;
+import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.ddl.type.RowTypeUsers;
@@ -106,7 +108,9 @@ public final class DdlStatements {
         Runnable adopt = () -> Ownership.adopt(creator, before, schemas.catalog(), session);
         String tag =
                 switch (statement) {
-                    case TableStatement table -> carryOut(table, session, adopt);
+                    case TableStatement table ->
+                            carryOut(
+                                    new NotNullConstraints(session).rewrite(table), session, adopt);
                     case ObjectStatement object -> carryOut(object, session, adopt);
                     default ->
                             throw DdlErrors.unsupported(
@@ -295,6 +299,11 @@ public final class DdlStatements {
                 }
                 databases(session).drop(drop);
                 yield "DROP DATABASE";
+            }
+            case ObjectStatement.Tuning tuning -> StorageHints.accept(tuning, session);
+            case ObjectStatement.UpdateExtension update -> {
+                Extensions.update(update, session);
+                yield "ALTER EXTENSION";
             }
             case ObjectStatement.CreateExtension create -> {
                 Extensions.create(create, session);

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
 import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -29,7 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE [OR REPLACE] VIEW.
+/// CREATE [OR REPLACE] VIEW and ALTER VIEW.
 final class Views {
     private final ClusterMeta meta;
 
@@ -39,7 +40,9 @@ final class Views {
 
     /// @param place the schema where the view goes
     void create(CreateView statement, String place, DdlSession session) {
-        checkOptions(statement);
+        if (statement.recursive()) {
+            throw DdlErrors.unsupported("CREATE RECURSIVE VIEW", statement.position());
+        }
         SchemaTransaction changes = session.changes();
         Schema schema = changes.known();
         String name = statement.name().last();
@@ -58,12 +61,12 @@ final class Views {
                         name,
                         columns,
                         bound.query(),
-                        checkOption(statement),
+                        ViewDescriptor.CheckOption.valueOf(statement.checkOption().name()),
                         false,
-                        isOn(statement, "security_barrier"),
-                        isOn(statement, "security_invoker"),
+                        false,
+                        false,
                         before == null ? List.of() : before.triggers());
-        changes.put(withUpdatable(view, session));
+        changes.put(withUpdatable(withOptions(view, statement.options(), false), session));
         // Once more as it will be read: it must not be inside itself.
         session.definitions().query(view.query());
     }
@@ -103,34 +106,67 @@ final class Views {
         throw Renames.dropped(found.name());
     }
 
-    private static boolean isOn(CreateView statement, String name) {
-        return statement.options().stream()
-                .anyMatch(option ->
-                        option.name().equals(name)
-                                && (option.value() == null
-                                        || option.text().matches("(?i)t.*|y.*|on|1")));
+    /// ALTER VIEW with SET or RESET of options.
+    static void changeOptions(ViewDescriptor found, AlterAction action, DdlSession session) {
+        session.changes().lockToAlter(found);
+        ViewDescriptor view = current(found, session);
+        ViewDescriptor changed =
+                action instanceof AlterAction.SetStorage set
+                        ? withOptions(view, set.options(), false)
+                        : withOptions(view, ((AlterAction.ResetStorage) action).options(), true);
+        session.changes().put(withUpdatable(changed, session));
     }
 
-    /// That of WITH CHECK OPTION, or of the option that says the same.
-    private static ViewDescriptor.CheckOption checkOption(CreateView statement) {
-        for (Option option : statement.options()) {
-            if (option.name().equals("check_option")) {
-                return switch (option.text().toLowerCase(Locale.ROOT)) {
-                    case "local" -> ViewDescriptor.CheckOption.LOCAL;
-                    case "cascaded" -> ViewDescriptor.CheckOption.CASCADED;
-                    default ->
-                            throw new QuorateException(
-                                    ErrorCode.INVALID_PARAMETER_VALUE,
-                                    "invalid value for enum option \"check_option\": "
-                                            + option.text());
-                };
+    private static ViewDescriptor withOptions(
+            ViewDescriptor view, List<Option> options, boolean resets) {
+        RecordCopy<ViewDescriptor> copy = RecordCopy.of(view);
+        for (Option option : options) {
+            if (resets && option.value() != null) {
+                throw new QuorateException(
+                        ErrorCode.SYNTAX_ERROR, "RESET must not include values for parameters");
+            }
+            switch (option.name()) {
+                case "check_option" ->
+                        copy.set(ViewDescriptor::checkOption)
+                                .to(resets ? ViewDescriptor.CheckOption.NONE : checkOption(option));
+                case "security_barrier" ->
+                        copy.set(ViewDescriptor::isSecurityBarrier).to(!resets && isOn(option));
+                case "security_invoker" ->
+                        copy.set(ViewDescriptor::isSecurityInvoker).to(!resets && isOn(option));
+                default -> {
+                    if (!resets) {
+                        throw new QuorateException(
+                                ErrorCode.INVALID_PARAMETER_VALUE,
+                                "unrecognized parameter \"" + option.name() + "\"");
+                    }
+                }
             }
         }
-        return switch (statement.checkOption()) {
-            case NONE -> ViewDescriptor.CheckOption.NONE;
-            case LOCAL -> ViewDescriptor.CheckOption.LOCAL;
-            case CASCADED -> ViewDescriptor.CheckOption.CASCADED;
+        return copy.build();
+    }
+
+    private static boolean isOn(Option option) {
+        return option.value() == null
+                || switch (option.text().toLowerCase(Locale.ROOT)) {
+                    case "true", "t", "on", "yes", "y", "1" -> true;
+                    case "false", "f", "off", "no", "n", "0" -> false;
+                    default -> throw invalidValue("boolean", option);
+                };
+    }
+
+    private static ViewDescriptor.CheckOption checkOption(Option option) {
+        return switch (option.text().toLowerCase(Locale.ROOT)) {
+            case "local" -> ViewDescriptor.CheckOption.LOCAL;
+            case "cascaded" -> ViewDescriptor.CheckOption.CASCADED;
+            default -> throw invalidValue("enum", option);
         };
+    }
+
+    private static QuorateException invalidValue(String kind, Option option) {
+        return new QuorateException(
+                ErrorCode.INVALID_PARAMETER_VALUE,
+                "invalid value for %s option \"%s\": %s"
+                        .formatted(kind, option.name(), option.text()));
     }
 
     /// Notes what changes it takes; 0A000 where it is to check changes and takes none.
@@ -167,39 +203,6 @@ final class Views {
             session.notice("00000", "view \"" + name + "\" will be a temporary view");
         }
         return becomesTemporary ? temporary.namespace() : place;
-    }
-
-    private static void checkOptions(CreateView statement) {
-        int position = statement.position();
-        if (statement.recursive()) {
-            throw DdlErrors.unsupported("CREATE RECURSIVE VIEW", position);
-        }
-        for (Option option : statement.options()) {
-            switch (option.name()) {
-                case "check_option" -> {
-                    // Read with WITH CHECK OPTION.
-                }
-                case "security_barrier", "security_invoker" -> {
-                    if (option.value() != null && !isTruth(option.text())) {
-                        throw new QuorateException(
-                                ErrorCode.INVALID_PARAMETER_VALUE,
-                                "invalid value for boolean option \""
-                                        + option.name()
-                                        + "\": "
-                                        + option.text());
-                    }
-                }
-                default ->
-                        throw new QuorateException(
-                                ErrorCode.INVALID_PARAMETER_VALUE,
-                                "unrecognized parameter \"" + option.name() + "\"");
-            }
-        }
-    }
-
-    private static boolean isTruth(String value) {
-        return List.of("true", "false", "on", "off", "yes", "no", "1", "0")
-                .contains(value.toLowerCase(Locale.ROOT));
     }
 
     private static List<ViewColumn> columns(

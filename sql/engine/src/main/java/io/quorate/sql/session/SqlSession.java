@@ -47,6 +47,7 @@ import io.quorate.sql.session.setting.StatementSettings;
 import io.quorate.sql.session.state.Activity;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.state.TransactionTimeout;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionListener;
 import io.quorate.sql.session.utility.StatementDispatcher;
@@ -72,6 +73,7 @@ public final class SqlSession
     private final SessionScope session;
     private final Forwarder forwarder;
     private final Activity activity;
+    private final TransactionTimeout transactionTimeout;
 
     private final NamedStatements named;
     private final Cursors cursors;
@@ -105,12 +107,17 @@ public final class SqlSession
         memory = parts.memory();
         session = parts.session();
         transactions = session.transactions();
+        transactionTimeout =
+                new TransactionTimeout(
+                        services.env(), login.client(), session.settings(), transactions.block());
+        transactions.completion().addListener(transactionTimeout);
         activity =
                 new Activity(
                         clock,
                         login.client(),
                         session.settings(),
                         parts.cancels(),
+                        transactionTimeout,
                         transactions.block()::isInRoutine);
         named = parts.named();
         cursors = parts.cursors();
@@ -500,6 +507,13 @@ public final class SqlSession
             session.usage().publishCreated();
         }
         activity.rests(transactions.block().status());
+        // A failed block without savepoints has released everything.
+        if (transactionStatus() == TransactionStatus.IN_TRANSACTION
+                || transactions.savepoints().count() > 0) {
+            transactionTimeout.start();
+        } else {
+            transactionTimeout.stop();
+        }
     }
 
     @Override

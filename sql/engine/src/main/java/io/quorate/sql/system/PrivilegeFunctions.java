@@ -108,7 +108,7 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
         long oid = oid(SqlType.REGCLASS, named);
         Set<Right> valid =
                 kind.equals("table")
-                        ? Kind.TABLE.rights()
+                        ? Kind.TABLE.validRights()
                         : kind.equals("sequence") ? Kind.SEQUENCE.rights() : Acls.OF_COLUMNS;
         SequenceDescriptor sequence = schema.sequence(oid);
         Relation relation = sequence != null ? sequence.asRelation() : relation(oid);
@@ -151,7 +151,9 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
                                 .anyMatch(each ->
                                         withOption
                                                 ? who.mayGrant(right, object, each)
-                                                : who.hasOnColumn(right, object, each)));
+                                                : right == Right.MAINTAIN
+                                                        ? who.mayMaintain(object)
+                                                        : who.hasOnColumn(right, object, each)));
     }
 
     private @Nullable Relation relation(long oid) {
@@ -250,8 +252,11 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
                     switch (written.strip().toUpperCase(Locale.ROOT)) {
                         case "USAGE" -> who.hasPrivilegesOf(role);
                         case "MEMBER" -> who.isMemberOf(role);
+                        case "SET" -> who.maySetRole(role);
                         case "USAGE WITH GRANT OPTION",
                                 "USAGE WITH ADMIN OPTION",
+                                "SET WITH GRANT OPTION",
+                                "SET WITH ADMIN OPTION",
                                 "MEMBER WITH GRANT OPTION",
                                 "MEMBER WITH ADMIN OPTION" ->
                                 who.isAdminOf(role);

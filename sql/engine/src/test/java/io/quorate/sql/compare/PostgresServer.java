@@ -14,28 +14,34 @@ import java.util.stream.Stream;
 /// socket in that folder, so no port is taken.
 public final class PostgresServer implements AutoCloseable {
     /// The major version that Quorate follows.
-public static final int REFERENCE = 15;
+    public static final int REFERENCE = 15;
 
     /// Some generated queries would take it minutes.
     private static final String TIMEOUT = "10s";
 
     private final Path folder;
-private final int major;
+    private final int major;
 
-    private PostgresServer(Path folder, int major) { this.major = major;
+    private PostgresServer(Path folder, int major) {
+        this.major = major;
         this.folder = folder;
     }
 
     /// Empty, and said so, where there is no PostgreSQL 15.
     public static Optional<PostgresServer> start() throws IOException, InterruptedException {
-        return start(REFERENCE); }
+        return start(REFERENCE);
+    }
 
-/// Empty if that major version is not installed.
-public static Optional<PostgresServer> start(int major) throws IOException, InterruptedException { return start(major, "quorate"); }
+    /// Empty if that major version is not installed.
+    public static Optional<PostgresServer> start(int major)
+            throws IOException, InterruptedException {
+        return start(major, "quorate");
+    }
 
-/// [#connect] needs a role named `quorate`.
-public static Optional<PostgresServer> start(int major, String superuser) throws IOException, InterruptedException {
-if (!Files.isExecutable(program(major, "initdb"))) {
+    /// [#connect] needs a role named `quorate`.
+    public static Optional<PostgresServer> start(int major, String superuser)
+            throws IOException, InterruptedException {
+        if (!Files.isExecutable(program(major, "initdb"))) {
             System.err.println(
                     "SKIPPED: nothing is compared with PostgreSQL, for there is none in "
                             + programs(major));
@@ -51,7 +57,12 @@ if (!Files.isExecutable(program(major, "initdb"))) {
         }
         PostgresServer server = new PostgresServer(folder, major);
         String data = server.data();
-        server.run("initdb", "-D", data, "-U", superuser,
+        server.run(
+                "initdb",
+                "-D",
+                data,
+                "-U",
+                superuser,
                 "-A",
                 "trust",
                 "-E",
@@ -79,11 +90,19 @@ if (!Files.isExecutable(program(major, "initdb"))) {
 
     /// The path of one of PostgreSQL's programs, such as `pg_dump`.
     public static Path program(String name) {
-        return program(REFERENCE, name); }
+        return program(REFERENCE, name);
+    }
 
-public static Path program(int major, String name) { return programs(major).resolve(name); }
+    public static Path program(int major, String name) {
+        return programs(major).resolve(name);
+    }
 
-private static Path programs(int major) { return Path.of(System.getProperty(major == REFERENCE ? "quorate.postgres" : "quorate.postgres" + major, "/usr/lib/postgresql/" + major + "/bin")); }
+    private static Path programs(int major) {
+        return Path.of(
+                System.getProperty(
+                        major == REFERENCE ? "quorate.postgres" : "quorate.postgres" + major,
+                        "/usr/lib/postgresql/" + major + "/bin"));
+    }
 
     /// What `--host` takes; the port is the default one.
     public String host() {
@@ -103,8 +122,7 @@ private static Path programs(int major) { return Path.of(System.getProperty(majo
     }
 
     /// PostgreSQL refuses to run as root.
-    private void run(String program, String... arguments)
-            throws IOException, InterruptedException {
+    private void run(String program, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         if (isRoot()) {
             command.addAll(List.of("runuser", "-u", "postgres", "--"));

@@ -34,9 +34,13 @@ class ScriptRecordingTest {
         }
     }
 
-    private static int majorOf(Path script) throws IOException { return Files.readString(script).startsWith("# PostgreSQL 18") ? 18 : PostgresServer.REFERENCE; }
+    private static int majorOf(Path script) throws IOException {
+        return Files.readString(script).startsWith("# PostgreSQL 18")
+                ? 18
+                : PostgresServer.REFERENCE;
+    }
 
-private static String answered(String block, PostgresConnection postgres) {
+    private static String answered(String block, PostgresConnection postgres) {
         String[] parts = block.split("\n----", 2);
         List<String> answer = postgres.transcribe(parts[0]);
         return parts.length == 2 ? block : block + "\n----\n" + String.join("\n", answer);

@@ -82,6 +82,37 @@ final class BuiltInVersionsTest {
     }
 
     @Test
+    void featuresOfNewerPostgresAreStoredOnlyAtVersionFour() {
+        node.setClusterVersion(3);
+        try (Session session = open()) {
+            Statements.run(
+                    session,
+                    "CREATE TABLE t (v text); CREATE ROLE a; CREATE ROLE b; GRANT a TO b WITH ADMIN OPTION GRANTED BY a; GRANT ALL ON t TO a; REVOKE ALL ON t FROM a");
+            Statements.run(
+                    session,
+                    "CREATE INDEX ON t (v text_pattern_ops); CREATE VIEW u AS SELECT * FROM (SELECT 1)");
+            session.takeNotices();
+            for (String statement :
+                    List.of(
+                            "GRANT a TO b WITH SET FALSE",
+                            "GRANT pg_maintain TO b",
+                            "GRANT MAINTAIN ON t TO a",
+                            "ALTER DEFAULT PRIVILEGES GRANT MAINTAIN ON TABLES TO a",
+                            "COMMENT ON ROLE a IS 'x'",
+                            "ALTER ROLE a SET transaction_timeout = 5",
+                            "ALTER TABLE t ADD CHECK (v IS NOT JSON)",
+                            "ALTER TABLE t ADD id uuid DEFAULT uuidv7()",
+                            "CREATE VIEW w AS SELECT any_value(1)",
+                            "CREATE PUBLICATION p WITH (publish_generated_columns = stored)",
+                            "CREATE FUNCTION f() RETURNS text BEGIN ATOMIC MERGE INTO t USING u ON true WHEN MATCHED THEN DELETE RETURNING v; END")) {
+                assertThat(Statements.answer(session, statement).getFirst())
+                        .as(statement)
+                        .endsWith("needs cluster version 4");
+            }
+        }
+    }
+
+    @Test
     void unicodeClassesAreSentOnlyToNodesThatHaveThem() {
         Operators operators = Functions.builtin().operators();
         int original = operators.resolve("~", SqlType.TEXT, SqlType.TEXT).operator().oid();

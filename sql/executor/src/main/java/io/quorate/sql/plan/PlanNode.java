@@ -462,7 +462,12 @@ public sealed interface PlanNode {
             implements Single {}
 
     /// @param branches of those for a row the first whose condition holds is done
-    record Merge(PlanNode input, ChangedTable table, List<MergeBranch> branches, double rows)
+    record Merge(
+            PlanNode input,
+            ChangedTable table,
+            List<MergeBranch> branches,
+            @Nullable List<Scalar> returning,
+            double rows)
             implements Single {}
 
     /// @param matched whether it is for rows with a match, or for those without

@@ -20,6 +20,11 @@ public interface CallContext {
     /// `clock_timestamp()`, read anew at each call.
     long clockMicros();
 
+    /// The clock in 1/4096 milliseconds, for `uuidv7`. A session gets a greater value from each call.
+    default long nextClockTick() {
+        return Math.floorDiv(clockMicros(), 1000) << 12;
+    }
+
     /// The running transaction's number; null where it wrote nothing so far and `onlyWriting` is asked.
     @Nullable Long transactionId(boolean onlyWriting);
 

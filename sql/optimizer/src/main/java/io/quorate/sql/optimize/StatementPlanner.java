@@ -208,6 +208,7 @@ final class StatementPlanner {
                                         ? trees.anyOf(tree)
                                         : trees.membersRead(tree)),
                 branches,
+                returning(merge.returns(), merge.returning()),
                 source.rows());
     }
 

@@ -129,6 +129,9 @@ final class AlterActions {
             tokens.expect("owner", "to");
             return new AlterAction.OwnerTo(grammar.names.role(), position);
         }
+        if (tokens.accept("cluster", "on")) {
+            return new AlterAction.ClusterOn(tokens.name(), position);
+        }
         if (tokens.accept("inherit")) {
             return new AlterAction.Inherit(grammar.names.qualified(), position);
         }
@@ -210,11 +213,15 @@ final class AlterActions {
         };
     }
 
+    int statisticsTarget() {
+        return tokens.accept("default") ? -1 : tokens.signedInteger();
+    }
+
     private AlterAction columnOfIndex(int position) {
         Token number = tokens.next();
         tokens.expect("set");
         tokens.expect("statistics");
-        int target = tokens.signedInteger();
+        int target = statisticsTarget();
         return new AlterAction.ColumnHint(
                 new Name(number.text(), number.position()), "statistics " + target, position);
     }
@@ -238,8 +245,7 @@ final class AlterActions {
             return new AlterAction.SetNotNull(column, position);
         }
         if (tokens.accept("statistics")) {
-            return new AlterAction.ColumnHint(
-                    column, "statistics " + tokens.signedInteger(), position);
+            return new AlterAction.ColumnHint(column, "statistics " + statisticsTarget(), position);
         }
         if (tokens.accept("storage")) {
             return new AlterAction.ColumnHint(column, "storage " + tokens.label().text(), position);
@@ -338,6 +344,10 @@ final class AlterActions {
         }
         tokens.expect("access");
         tokens.expect("method");
+        if (tokens.acceptWord("heap") || tokens.accept("default")) {
+            // Every table has that method already.
+            return new AlterAction.ResetStorage(List.of(), position);
+        }
         return new AlterAction.Unsupported("set access method " + tokens.name().text(), position);
     }
 
@@ -345,8 +355,7 @@ final class AlterActions {
     private AlterAction unsupported(int position) {
         String words =
                 tokens.expectAny(
-                        "enable", "disable", "force", "no", "cluster", "of", "not", "options",
-                        "depends");
+                        "enable", "disable", "force", "no", "of", "not", "options", "depends");
         int depth = 0;
         StringBuilder action = new StringBuilder(words);
         while (!tokens.at(TokenKind.END) && !(depth == 0 && tokens.atAny(";", ","))) {

@@ -50,6 +50,8 @@ final class AlterStatements {
             case "schema" -> object(new ObjectKinds(grammar).kind(), position);
             case "type" -> type(position);
             case "domain" -> domain(position);
+            case "extension" -> extension(position);
+            case "statistics" -> new TuningStatements(grammar).alterStatistics(position);
 
             case "database" -> database(position);
             case "default" -> grammar.roles.defaultPrivileges(position);
@@ -67,6 +69,15 @@ final class AlterStatements {
             case "system" -> system(position);
             default -> otherObject(position);
         };
+    }
+
+    private Statement extension(int position) {
+        tokens.next();
+        Name name = tokens.name();
+        return tokens.accept("update")
+                ? new ObjectStatement.UpdateExtension(
+                        name, tokens.accept("to") ? grammar.options.scalar() : null, position)
+                : grammar.statements.unsupported("alter extension", position);
     }
 
     private Statement system(int position) {
@@ -112,7 +123,6 @@ final class AlterStatements {
                 "access",
                 "conversion",
                 "event",
-                "extension",
                 "foreign",
                 "language",
                 "large",
@@ -120,7 +130,6 @@ final class AlterStatements {
                 "procedural",
                 "rule",
                 "server",
-                "statistics",
                 "subscription",
                 "tablespace")) {
             throw tokens.syntaxError();
@@ -135,7 +144,7 @@ final class AlterStatements {
     private Statement relation(ObjectKind kind, int position) {
         tokens.next();
         if (tokens.at("all", "in")) {
-            return grammar.statements.unsupported("alter " + kind.sql() + " all", position);
+            return new TuningStatements(grammar).setTablespace("ALTER " + kind.sql(), position);
         }
         boolean ifExists = tokens.accept("if", "exists");
         boolean only = kind == ObjectKind.TABLE && tokens.accept("only");
@@ -299,13 +308,16 @@ final class AlterStatements {
     private Statement database(int position) {
         tokens.next();
         Name name = tokens.name();
-        if (tokens.at("set") && !tokens.at("set", "tablespace")) {
+        if (tokens.at("set", "tablespace")) {
+            return new TuningStatements(grammar).setTablespace("ALTER DATABASE", position);
+        }
+        if (tokens.at("set")) {
             return grammar.roles.alterSetting(null, name, position);
         }
         if (tokens.at("reset")) {
             return grammar.roles.alterSetting(null, name, position);
         }
-        if (tokens.atAny("set", "refresh")) {
+        if (tokens.at("refresh")) {
             return grammar.statements.unsupported(
                     "alter database " + tokens.next().text(), position);
         }

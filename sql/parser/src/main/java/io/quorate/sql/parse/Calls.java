@@ -1,6 +1,7 @@
 package io.quorate.sql.parse;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Expression.Argument;
 import io.quorate.sql.parse.ast.Expression.FunctionCall;
@@ -9,6 +10,7 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.SortItem;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.Window;
+import io.quorate.sql.parse.ast.kind.SqlJson;
 import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.KeywordClass;
 import io.quorate.sql.parse.lex.Token;
@@ -30,6 +32,14 @@ final class Calls {
 
     /// A call from its opening bracket on; or `name(modifiers) 'string'`, which is a typed literal.
     Expression call(QualifiedName name) {
+        try {
+            return ordinaryCall(name);
+        } catch (QuorateException error) {
+            throw SqlJson.explain(error, name.parts(), name.position());
+        }
+    }
+
+    private Expression ordinaryCall(QualifiedName name) {
         tokens.expect("(");
         if (tokens.accept("*")) {
             tokens.expect(")");

@@ -47,12 +47,25 @@ final class Constraints {
     /// Whether a constraint of a table starts here, and not a column.
     boolean atTableConstraint() {
         return tokens.atAny("constraint", "check", "unique", "primary", "foreign")
+                || tokens.at("not", "null")
                 || (tokens.at("exclude") && (tokens.peek(1).is("(") || tokens.peek(1).is("using")));
     }
 
     Constraint ofTable() {
         Name name = name();
         int position = tokens.position();
+        if (tokens.accept("not", "null")) {
+            Name column = tokens.name();
+            Attributes attributes = attributes();
+            refuseMark(
+                    attributes.deferral != Deferral.NOT_DEFERRABLE,
+                    "NOT NULL",
+                    "DEFERRABLE",
+                    position);
+            refuseMark(attributes.notEnforced, "NOT NULL", "NOT ENFORCED", position);
+            return new Constraint.NotNullOn(
+                    name, column, attributes.noInherit, attributes.notValid, position);
+        }
         return switch (tokens.expectAny("check", "unique", "primary", "foreign", "exclude")) {
             case "check" -> tableCheck(name, position);
             case "unique" -> tableKey(name, false, position);
@@ -62,7 +75,7 @@ final class Constraints {
             }
             case "foreign" -> {
                 tokens.expect("key");
-                List<Name> columns = grammar.names.bracketedNames();
+                List<Name> columns = keyColumns();
                 tokens.expect("references");
                 yield references(name, columns, position);
             }
@@ -92,6 +105,10 @@ final class Constraints {
             List<SequenceOption> options = List.of();
             if (tokens.accept("(")) {
                 options = sequenceOptions();
+                while (tokens.atAny("logged", "unlogged")) {
+                    options.add(new SequenceOption.Logging(tokens.next().position()));
+                    options.addAll(sequenceOptions());
+                }
                 tokens.expect(")");
             }
             return new Constraint.Identity(name, always, options, position);
@@ -99,12 +116,12 @@ final class Constraints {
         tokens.expect("(");
         Expression value = grammar.expressions.expression();
         tokens.expect(")");
-        tokens.expect("stored");
+        boolean isVirtual = tokens.acceptWord("virtual") || !tokens.accept("stored");
         if (!always) {
             throw Tokens.refusal(
                     "for a generated column, GENERATED ALWAYS must be specified", kind);
         }
-        return new Constraint.Generated(name, value, position);
+        return new Constraint.Generated(name, value, isVirtual, position);
     }
 
     /// ALWAYS or BY DEFAULT.
@@ -118,7 +135,10 @@ final class Constraints {
 
     /// `[NOT] DEFERRABLE`, `INITIALLY …` in any order.
     Deferral deferral() {
-        return attributes().deferral;
+        int position = tokens.position();
+        Attributes attributes = attributes();
+        refuseMark(attributes.notEnforced, "existing", "NOT ENFORCED", position);
+        return attributes.deferral;
     }
 
     Deferral triggerDeferral() {
@@ -128,15 +148,41 @@ final class Constraints {
     private Deferral keyDeferral(String kind) {
         int position = tokens.position();
         Attributes attributes = attributes();
-        if (attributes.notValid || attributes.noInherit) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            kind
-                                    + " constraints cannot be marked "
-                                    + (attributes.notValid ? "NOT VALID" : "NO INHERIT"))
-                    .withPosition(position);
-        }
+        refuseMark(attributes.notValid, kind, "NOT VALID", position);
+        refuseMark(attributes.noInherit, kind, "NO INHERIT", position);
+        refuseMark(attributes.notEnforced, kind, "NOT ENFORCED", position);
         return attributes.deferral;
+    }
+
+    private static void refuseMark(boolean isMarked, String kind, String mark, int position) {
+        if (isMarked) {
+            throw Tokens.refusal(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    kind + " constraints cannot be marked " + mark,
+                    position);
+        }
+    }
+
+    private static Constraint notEnforced(@Nullable Name name, int position) {
+        return new Constraint.WithoutEffect(
+                name,
+                "NOT ENFORCED constraint" + (name == null ? "" : " \"" + name.text() + "\""),
+                position);
+    }
+
+    private List<Name> keyColumns() {
+        tokens.expect("(");
+        List<Name> columns = grammar.names.nameList();
+        if (tokens.at("without", "overlaps")
+                || (columns.getLast().text().equals("period") && tokens.peek().isColumnName())) {
+            throw Tokens.refusal(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "WITHOUT OVERLAPS and PERIOD are not supported",
+                            tokens.position())
+                    .withHint("An EXCLUDE constraint prevents overlaps.");
+        }
+        tokens.expect(")");
+        return columns;
     }
 
     private @Nullable Name name() {
@@ -147,7 +193,9 @@ final class Constraints {
         Name name = name();
         int position = tokens.position();
         if (tokens.accept("not", "null")) {
-            return new Constraint.NotNull(name, position);
+            return tokens.accept("no", "inherit")
+                    ? new Constraint.NotNullOn(name, null, true, false, position)
+                    : new Constraint.NotNull(name, position);
         }
         if (tokens.accept("null")) {
             return new Constraint.Null(name, position);
@@ -158,6 +206,9 @@ final class Constraints {
         if (tokens.accept("check")) {
             Expression condition = bracketed();
             boolean noInherit = tokens.accept("no", "inherit");
+            if (!tokens.acceptWord("enforced") && acceptNotEnforced()) {
+                return notEnforced(name, position);
+            }
             return new Constraint.Check(name, condition, noInherit, false, position);
         }
         if (tokens.accept("unique")) {
@@ -181,11 +232,9 @@ final class Constraints {
     private Constraint tableCheck(@Nullable Name name, int position) {
         Expression condition = bracketed();
         Attributes attributes = attributes();
-        if (attributes.deferral != Deferral.NOT_DEFERRABLE) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "CHECK constraints cannot be marked DEFERRABLE")
-                    .withPosition(position);
+        refuseMark(attributes.deferral != Deferral.NOT_DEFERRABLE, "CHECK", "DEFERRABLE", position);
+        if (attributes.notEnforced) {
+            return notEnforced(name, position);
         }
         return new Constraint.Check(
                 name, condition, attributes.noInherit, attributes.notValid, position);
@@ -207,7 +256,7 @@ final class Constraints {
                     position);
         }
         boolean nullsNotDistinct = !primary && nullsNotDistinct();
-        List<Name> columns = grammar.names.bracketedNames();
+        List<Name> columns = keyColumns();
         return keyRest(name, primary, columns, nullsNotDistinct, position);
     }
 
@@ -273,6 +322,9 @@ final class Constraints {
             }
         }
         Attributes attributes = attributes();
+        if (attributes.notEnforced) {
+            return notEnforced(name, position);
+        }
         return new Constraint.ForeignKey(
                 name,
                 columns,
@@ -352,6 +404,7 @@ final class Constraints {
         private Deferral deferral = Deferral.NOT_DEFERRABLE;
         private boolean notValid;
         private boolean noInherit;
+        private boolean notEnforced;
     }
 
     private Attributes attributes() {
@@ -382,7 +435,17 @@ final class Constraints {
             attributes.noInherit = true;
             return true;
         }
-        return false;
+        if (acceptNotEnforced()) {
+            attributes.notEnforced = true;
+            return true;
+        }
+        return tokens.acceptWord("enforced");
+    }
+
+    private boolean acceptNotEnforced() {
+        return tokens.atWord(1, "enforced")
+                && tokens.accept("not")
+                && tokens.acceptWord("enforced");
     }
 
     private QuorateException mustBeDeferrable() {

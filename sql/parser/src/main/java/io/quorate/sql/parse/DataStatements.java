@@ -1,5 +1,6 @@
 package io.quorate.sql.parse;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.DataStatement.Assignment;
@@ -128,13 +129,20 @@ final class DataStatements {
         do {
             branches.add(mergeWhen());
         } while (tokens.at("when"));
-        return new DataStatement.Merge(with, table, source, on, branches, position);
+        return new DataStatement.Merge(with, table, source, on, branches, returning(), position);
     }
 
     private MergeWhen mergeWhen() {
         int position = tokens.expect("when").position();
         boolean matched = !tokens.accept("not");
         tokens.expect("matched");
+        if (!matched && tokens.accept("by") && !tokens.acceptWord("target")) {
+            tokens.expectWord("source");
+            throw Tokens.refusal(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "WHEN NOT MATCHED BY SOURCE is not supported",
+                    position);
+        }
         Expression condition = tokens.accept("and") ? grammar.expressions.expression() : null;
         tokens.expect("then");
         return new MergeWhen(matched, condition, mergeAction(matched), position);

@@ -211,7 +211,8 @@ final class Expressions {
             case "similar" -> tokens.peek(1).is("to") ? MATCH : NONE;
             case "not" -> negatable(tokens.peek(1)) ? MATCH : NONE;
             case "operator" -> tokens.peek(1).is("(") ? OPERATOR : NONE;
-            case "at" -> tokens.peek(1).is("time") ? AT_TIME_ZONE : NONE;
+            case "at" ->
+                    tokens.peek(1).is("time") || tokens.peek(1).is("local") ? AT_TIME_ZONE : NONE;
             case "collate" -> COLLATE;
             default -> NONE;
         };
@@ -245,8 +246,7 @@ final class Expressions {
             case MATCH -> match(left);
             case AT_TIME_ZONE -> {
                 tokens.expect("at");
-                tokens.expect("time", "zone");
-                Expression zone = climb(AT_TIME_ZONE + 1, restricted);
+                Expression zone = zone(restricted);
                 yield Expression.FunctionCall.special("timezone", List.of(zone, left), position);
             }
             case COLLATE -> {
@@ -260,6 +260,28 @@ final class Expressions {
             }
             default -> binary(left, level, restricted);
         };
+    }
+
+    /// What follows AT.
+    private Expression zone(boolean restricted) {
+        int position = tokens.position();
+        if (tokens.accept("local")) {
+            return new Expression.FunctionCall(
+                    QualifiedName.system("current_setting", position),
+                    List.of(
+                            Expression.Argument.positional(
+                                    new Expression.StringLiteral("TimeZone", position))),
+                    false,
+                    false,
+                    List.of(),
+                    List.of(),
+                    null,
+                    null,
+                    Expression.FunctionCall.Syntax.CALL,
+                    position);
+        }
+        tokens.expect("time", "zone");
+        return climb(AT_TIME_ZONE + 1, restricted);
     }
 
     /// The operands of AND or OR, as many as there are. `(a AND b) AND c` is one chain, too.
@@ -321,6 +343,9 @@ final class Expressions {
         if (tokens.accept("null")) {
             return new Condition.IsNull(operand, negated, position);
         }
+        if (tokens.acceptWord("json")) {
+            return isJson(operand, negated, position);
+        }
         if (tokens.accept("document")) {
             return new Condition.IsDocument(operand, negated, position);
         }
@@ -336,6 +361,18 @@ final class Expressions {
                     default -> Condition.Truth.UNKNOWN;
                 };
         return new Condition.IsTruth(operand, truth, negated, position);
+    }
+
+    private Expression isJson(Expression operand, boolean negated, int position) {
+        String kind =
+                tokens.atAny("value", "array", "object") || tokens.atWord("scalar")
+                        ? tokens.next().text()
+                        : "value";
+        boolean uniqueKeys = tokens.accept("with", "unique");
+        if (uniqueKeys || tokens.accept("without", "unique")) {
+            tokens.acceptWord("keys");
+        }
+        return new Condition.IsJson(operand, kind, uniqueKeys, negated, position);
     }
 
     /// NFC, NFD, NFKC or NFKD in lower case; null if none stands here.

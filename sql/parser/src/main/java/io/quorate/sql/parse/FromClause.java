@@ -22,12 +22,25 @@ import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Tables, joins, subqueries and functions in FROM.
 final class FromClause {
+    private static final String UNNAMED = "unnamed_subquery";
+    private static final Pattern UNNAMED_ALIAS =
+            Pattern.compile(UNNAMED + "(_\\d{1,9})?", Pattern.CASE_INSENSITIVE);
+
     private final Grammar grammar;
     private final Tokens tokens;
+
+    /// The aliases of that form which the text itself mentions; null until needed.
+    private @Nullable Set<String> mentionedAliases;
+
+    private int generatedAliases;
 
     FromClause(Grammar grammar) {
         this.grammar = grammar;
@@ -224,17 +237,30 @@ final class FromClause {
 
     private Subquery subquery(Query query, boolean lateral, int position) {
         TableAlias alias = alias();
-        if (alias == null) {
-            boolean values = query.body() instanceof Query.Values;
-            throw Tokens.refusal(
-                            (values ? "VALUES" : "subquery") + " in FROM must have an alias",
-                            position)
-                    .withHint(
-                            "For example, FROM ("
-                                    + (values ? "VALUES" : "SELECT")
-                                    + " ...) [AS] foo.");
+        return new Subquery(
+                query, lateral, alias == null ? generatedAlias(position) : alias, position);
+    }
+
+    void beginStatement() {
+        generatedAliases = 0;
+    }
+
+    /// An alias that nothing in the text can refer to. PostgreSQL 16 shows the same in definitions.
+    private TableAlias generatedAlias(int position) {
+        if (mentionedAliases == null) {
+            mentionedAliases =
+                    UNNAMED_ALIAS
+                            .matcher(tokens.source())
+                            .results()
+                            .map(each -> each.group().toLowerCase(Locale.ROOT))
+                            .collect(Collectors.toSet());
         }
-        return new Subquery(query, lateral, alias, position);
+        String name;
+        do {
+            name = generatedAliases == 0 ? UNNAMED : UNNAMED + "_" + generatedAliases;
+            generatedAliases++;
+        } while (mentionedAliases.contains(name));
+        return new TableAlias(new Name(name, position), List.of());
     }
 
     private @Nullable TableAlias alias() {

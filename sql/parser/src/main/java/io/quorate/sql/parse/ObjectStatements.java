@@ -38,7 +38,6 @@ final class ObjectStatements {
                     "procedural",
                     "rule",
                     "server",
-                    "statistics",
                     "subscription",
                     "tablespace",
                     "transform",
@@ -88,6 +87,9 @@ final class ObjectStatements {
             return createDatabase(position);
         }
 
+        if (tokens.accept("statistics")) {
+            return new TuningStatements(grammar).createStatistics(position);
+        }
         if (tokens.at("extension")) {
             return createExtension(position);
         }
@@ -166,6 +168,10 @@ final class ObjectStatements {
                 kinds.isOfTable(kind)
                         ? List.of(kinds.nameOfTable())
                         : grammar.names.qualifiedList();
+        if (kind == ObjectKind.STATISTICS) {
+            cascade();
+            return new ObjectStatement.Tuning("DROP STATISTICS", position);
+        }
         return new ObjectStatement.Drop(kind, concurrently, ifExists, names, cascade(), position);
     }
 
@@ -205,7 +211,9 @@ final class ObjectStatements {
         }
         tokens.expect("is");
         String text = tokens.accept("null") ? null : tokens.string();
-        return new ObjectStatement.CommentOn(kind, name, text, position);
+        return kind == ObjectKind.STATISTICS
+                ? new ObjectStatement.Tuning("COMMENT", position)
+                : new ObjectStatement.CommentOn(kind, name, text, position);
     }
 
     Statement refresh() {

@@ -99,23 +99,33 @@ final class RoleStatements {
         }
         tokens.expect("to");
         List<Name> grantees = roles();
-        boolean admin = false;
-        if (tokens.accept("with")) {
-            tokens.expect("admin");
-            tokens.expect("option");
-            admin = true;
-        }
+        List<Option> options =
+                tokens.accept("with") ? grammar.names.commaList(this::membershipOption) : List.of();
         Name grantor = grantedBy();
         return new RoleStatement.GrantRoles(
-                false, roleNames(privileges), grantees, admin, false, false, grantor, position);
+                false, roleNames(privileges), grantees, options, false, grantor, position);
+    }
+
+    private Option membershipOption() {
+        int position = tokens.position();
+        String name = tokens.expectAny("admin", "inherit", "set");
+        boolean isOn = !tokens.expectAny("option", "true", "false").equals("false");
+        return Options.text(name, Boolean.toString(isOn), position);
     }
 
     Statement revoke() {
         int position = tokens.expect("revoke").position();
         boolean grantOption = tokens.accept("grant", "option", "for");
-        boolean adminOption = !grantOption && tokens.accept("admin", "option", "for");
+        List<Option> options = List.of();
+        if (!grantOption
+                && tokens.atAny("admin", "inherit", "set")
+                && tokens.peek(1).is("option")) {
+            Token word = tokens.next();
+            tokens.expect("option", "for");
+            options = List.of(Options.text(word.text(), "false", word.position()));
+        }
         List<Privilege> privileges = privileges();
-        if (tokens.at("on") && !adminOption) {
+        if (tokens.at("on") && options.isEmpty()) {
             return rights(true, grantOption, privileges, position);
         }
         tokens.expect("from");
@@ -125,8 +135,7 @@ final class RoleStatements {
                 true,
                 roleNames(privileges),
                 grantees,
-                false,
-                adminOption,
+                options,
                 grammar.objects.cascade(),
                 grantor,
                 position);
@@ -161,7 +170,7 @@ final class RoleStatements {
         boolean revoke = tokens.next().is("drop");
         tokens.expect("user");
         return new RoleStatement.GrantRoles(
-                revoke, List.of(group), roles(), false, false, false, null, position);
+                revoke, List.of(group), roles(), List.of(), false, null, position);
     }
 
     private List<Option> roleOptions() {

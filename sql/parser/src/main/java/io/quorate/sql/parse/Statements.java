@@ -20,6 +20,7 @@ final class Statements {
 
     /// One statement, up to its semicolon or the end of the text.
     Statement statement() {
+        grammar.from.beginStatement();
         Token first = tokens.peek();
         if (first.is("(")) {
             return grammar.queries.query();
@@ -97,7 +98,7 @@ final class Statements {
             case "analyze", "analyse" -> grammar.utilities.analyze();
             case "admin" -> grammar.utilities.admin();
             case "reindex" -> grammar.utilities.reindex();
-            case "cluster" -> grammar.utilities.cluster();
+            case "cluster" -> new TuningStatements(grammar).cluster();
             case "checkpoint" -> grammar.utilities.checkpoint();
             case "do" -> grammar.utilities.doBlock();
             case "call" -> grammar.utilities.call();

@@ -301,11 +301,17 @@ final class TableStatements {
     }
 
     private ColumnDefinition columnRest(Name name, @Nullable TypeName type) {
-        if (type != null && tokens.accept("compression")) {
-            tokens.label();
+        List<Constraint> constraints = new ArrayList<>();
+        while (type != null && tokens.atAny("storage", "compression")) {
+            Token word = tokens.next();
+            constraints.add(
+                    new Constraint.WithoutEffect(
+                            null,
+                            "\"" + word.text() + " " + tokens.label().text() + "\"",
+                            word.position()));
         }
         QualifiedName collation = null;
-        List<Constraint> constraints = new ArrayList<>(grammar.constraints.ofColumn());
+        constraints.addAll(grammar.constraints.ofColumn());
         while (tokens.accept("collate")) {
             if (collation != null) {
                 throw Tokens.refusal(

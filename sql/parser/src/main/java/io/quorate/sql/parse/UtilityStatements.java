@@ -299,20 +299,6 @@ final class UtilityStatements {
                         && List.of("false", "off", "0").contains(text));
     }
 
-    Statement cluster() {
-        int position = tokens.next().position();
-        if (tokens.at("(")) {
-            grammar.options.list();
-        } else {
-            tokens.accept("verbose");
-        }
-        QualifiedName name = tokens.peek().isColumnName() ? grammar.names.qualified() : null;
-        if (name != null && tokens.accept("using")) {
-            tokens.name();
-        }
-        return new UtilityStatement.Rebuild("cluster", false, name, position);
-    }
-
     Statement checkpoint() {
         return new UtilityStatement.Checkpoint(tokens.next().position());
     }

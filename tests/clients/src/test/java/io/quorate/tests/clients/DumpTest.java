@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 class DumpTest {
-    private static final String OBJECTS = "src/test/resources/dump/objects.sql";
+    static final String OBJECTS = "src/test/resources/dump/objects.sql";
     private static final String DESCRIBE = "src/test/resources/dump/describe.sql";
     private static final String SOURCE = "dump_source";
 
@@ -45,16 +45,21 @@ class DumpTest {
         PARALLEL
     }
 
-    record Server(String name, String host, int port) {
+    /// @param major the version of the programs that connect to it
+    record Server(String name, String host, int port, int major, String user) {
+        Server(String name, String host, int port) {
+            this(name, host, port, PostgresServer.REFERENCE, "quorate");
+        }
+
         /// What the program prints; it must succeed.
         String run(String program, String... arguments) throws IOException, InterruptedException {
             List<String> command =
                     new ArrayList<>(
                             List.of(
-                                    PostgresServer.program(program).toString(),
+                                    PostgresServer.program(major, program).toString(),
                                     "--host=" + host,
                                     "--port=" + port,
-                                    "--username=quorate"));
+                                    "--username=" + user));
             command.addAll(List.of(arguments));
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
             builder.environment()

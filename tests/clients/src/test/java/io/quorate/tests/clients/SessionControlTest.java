@@ -69,6 +69,27 @@ class SessionControlTest {
     }
 
     @Test
+    void transactionTimeoutEndsTheConnection() throws SQLException {
+        try (Connection idle = cluster.connect();
+                Connection waiter = connectToLastNode()) {
+            run(idle, "CREATE TABLE overdue AS SELECT 1 AS n");
+            run(idle, "BEGIN; UPDATE overdue SET n = 10; SET LOCAL transaction_timeout = 20");
+            assertThat(Rows.query(waiter, "UPDATE overdue SET n = n + 1 RETURNING n"))
+                    .containsExactly("2");
+        }
+        for (String work :
+                List.of(
+                        "SELECT pg_sleep(600)",
+                        "DO $$ BEGIN LOOP BEGIN PERFORM pg_sleep(1); EXCEPTION WHEN query_canceled THEN END; END LOOP; END $$")) {
+            try (Connection busy = cluster.connect()) {
+                assertThat(errorOf(busy, "SET transaction_timeout = 20; " + work))
+                        .isEqualTo("25P04");
+                assertThat(busy.isValid(0)).isFalse();
+            }
+        }
+    }
+
+    @Test
     void retriedStatementChangesASettingOnce() throws Exception {
         try (Connection holder = cluster.connect();
                 Connection waiter = cluster.connect()) {

@@ -45,9 +45,6 @@ class SyntaxTreeTest {
                             "ObjectStatement.DomainAction.DropConstraint#cascade",
                             "nothing depends on a domain's constraint"),
                     entry(
-                            "RoleStatement.GrantRoles#cascade",
-                            "in PostgreSQL 15 no membership depends on another"),
-                    entry(
                             "TableExpression.FunctionTable#lateral",
                             "a function in FROM is always lateral"),
                     entry("TableExpression.TableSample", REFUSED),

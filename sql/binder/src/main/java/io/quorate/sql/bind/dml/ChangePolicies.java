@@ -149,6 +149,11 @@ final class ChangePolicies {
         int firstSlot = join.left().types().size();
         boolean reads =
                 Exprs.slots(join.condition()).length() > firstSlot
+                        || merge.returning().stream()
+                                .anyMatch(each ->
+                                        !Exprs.slots(each)
+                                                .get(firstSlot, firstSlot + width + 1)
+                                                .isEmpty())
                         || merge.branches().stream()
                                 .anyMatch(branch -> readsTarget(branch, firstSlot));
         if (reads) {
@@ -180,7 +185,8 @@ final class ChangePolicies {
         List<BoundCheck> checks = new ArrayList<>();
         for (Command command : List.of(Command.INSERT, Command.UPDATE)) {
             if (branches.stream().anyMatch(branch -> commandOf(branch.action()) == command)) {
-                checks.addAll(checks(command, reads && command == Command.UPDATE));
+                checks.addAll(
+                        checks(command, reads && (command == Command.UPDATE || merge.returns())));
             }
         }
         return new BoundMerge(
@@ -189,6 +195,9 @@ final class ChangePolicies {
                 source,
                 branches,
                 withChecks(merge.reached(), checks),
+                merge.returns(),
+                merge.returning(),
+                merge.columns(),
                 merge.parameterTypes());
     }
 

@@ -10,12 +10,15 @@ import io.quorate.sql.bind.query.CommonTables;
 import io.quorate.sql.bind.query.ExpressionBinder;
 import io.quorate.sql.bind.query.FromBinder;
 import io.quorate.sql.bind.query.QueryBinder;
+import io.quorate.sql.bind.query.Selection;
+import io.quorate.sql.bind.query.Selection.Output;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
@@ -26,6 +29,7 @@ import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.build.Trees;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,8 +37,23 @@ import java.util.List;
 public final class MergeBinder {
     private final Binding binding;
     private final QueryBinder queries;
+    private final Scope outer;
+    private final boolean whole;
 
     public MergeBinder(Binding binding) {
+        this(binding, Scope.empty(new Closure(), List.of()), true);
+    }
+
+    /// For a change in WITH.
+    ///
+    /// @param outer with the common tables before it
+    public MergeBinder(Binding binding, Scope outer) {
+        this(binding, outer, false);
+    }
+
+    private MergeBinder(Binding binding, Scope outer, boolean whole) {
+        this.outer = outer;
+        this.whole = whole;
         this.binding = binding;
         this.queries = new QueryBinder(binding);
     }
@@ -55,8 +74,7 @@ public final class MergeBinder {
         TargetNames names = new TargetNames(binding, merge.target(), changed);
         TableExpression.TableAlias alias = merge.table().alias();
         names.record(alias == null ? null : alias.name());
-        CommonTables commonTables =
-                new CommonTables(binding, queries, Scope.empty(new Closure(), List.of()));
+        CommonTables commonTables = new CommonTables(binding, queries, outer);
         Scope base = commonTables.define(merge.with());
         FromBinder from = new FromBinder(binding, queries);
         FromBinder.Item source = from.leftOf(merge.source(), base);
@@ -81,6 +99,7 @@ public final class MergeBinder {
             }
             branches.add(branch(merge, branch, changed, scope));
         }
+        List<Output> returning = returning(merge, both, joined.rel().types().size());
         BoundMerge bound =
                 new BoundMerge(
                         commonTables.ofWholeChange(),
@@ -88,8 +107,29 @@ public final class MergeBinder {
                         commonTables.aroundSource(joined.rel()),
                         branches,
                         ReachedTables.from(binding, changed, true),
-                        binding.parameters().finished());
+                        !merge.returning().isEmpty(),
+                        returning.stream().map(Output::expr).toList(),
+                        returning.stream().map(Output::column).toList(),
+                        whole ? binding.parameters().finished() : List.of());
         return ChangePolicies.apply(bound, changed, binding);
+    }
+
+    private List<Output> returning(DataStatement.Merge merge, Scope both, int actionSlot) {
+        List<Scope.Table> tables = new ArrayList<>(both.tables());
+        Scope.Table target = tables.removeLast();
+        List<Scope.Column> hidden = new ArrayList<>(target.hidden());
+        hidden.removeIf(SystemColumns::isRowKey);
+        hidden.add(
+                new Scope.Column(
+                        Scope.MERGE_ACTION,
+                        new Expr.ColumnRef(actionSlot, SqlType.TEXT),
+                        0,
+                        0,
+                        null));
+        tables.add(target.withHidden(hidden));
+        Scope scope = new Scope(both.closure(), tables, both.columns(), both.commonTables());
+        return Selection.bind(
+                merge.returning(), new ExpressionBinder(binding, scope, Place.RETURNING), true);
     }
 
     private static void refuseUnreachable(DataStatement.Merge merge) {

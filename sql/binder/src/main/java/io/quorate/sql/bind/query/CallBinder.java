@@ -1,6 +1,7 @@
 package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
@@ -34,6 +35,7 @@ import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.SortItem;
+import io.quorate.sql.parse.ast.kind.SqlJson;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -85,7 +87,18 @@ final class CallBinder implements Subexpressions {
                                         written,
                                         arguments);
         if (found == null) {
-            return builtIn(call, written, arguments);
+            if (call.name().last().equals("merge_action")
+                    && arguments.isEmpty()
+                    && mayBeBuiltIn(call)) {
+                return mergeAction(call);
+            }
+            try {
+                return builtIn(call, written, arguments);
+            } catch (QuorateException error) {
+                throw arguments.isEmpty() || !binding.functions().exists(call.name().last())
+                        ? SqlJson.explain(error, call.name().parts(), call.position())
+                        : error;
+            }
         }
         Expr bound = resolved(call, found.routine(), found.arguments());
         return bound instanceof Expr.Call plain && expressions.place() != Place.FROM
@@ -121,6 +134,18 @@ final class CallBinder implements Subexpressions {
                 call.over(),
                 call.syntax(),
                 call.position());
+    }
+
+    private Expr mergeAction(Expression.FunctionCall call) {
+        requirePlain(call);
+        Scope.Column action = expressions.scope().find(Scope.MERGE_ACTION, call.position());
+        if (action == null || call.over() != null) {
+            throw Errors.error(
+                    ErrorCode.SYNTAX_ERROR,
+                    "MERGE_ACTION() can only be used in the RETURNING list of a MERGE command",
+                    call.position());
+        }
+        return action.expr();
     }
 
     private Expr builtIn(

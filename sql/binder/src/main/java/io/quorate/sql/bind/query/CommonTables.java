@@ -155,7 +155,7 @@ public final class CommonTables {
                     "WITH clause containing a data-modifying statement must be at the top level",
                     table.position());
         }
-        BoundStatement statement = changes.bind(change, scope, table.position());
+        BoundStatement statement = changes.bind(change, scope);
         List<OutputColumn> columns = named(statement.columns(), table.columns(), table);
         return new Bound(
                 new CommonTableDefinition(

@@ -12,6 +12,7 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.ResolvedRoutine;
+import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.resolve.CommonType;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
@@ -47,6 +48,7 @@ final class ConditionBinder {
             case Condition.IsDistinct distinct -> isDistinct(distinct);
             case Condition.IsDocument document ->
                     throw Errors.unsupported("IS DOCUMENT", document.position());
+            case Condition.IsJson json -> isJson(json);
             case Condition.IsNormalized normalized -> isNormalized(normalized);
             case Condition.Like like -> like(like);
             case Condition.Between between -> between(between);
@@ -104,6 +106,36 @@ final class ConditionBinder {
                         List.of(left, right), equality.argumentTypes(), condition.position());
         return new Expr.IsDistinct(
                 Callee.of(equality), sides.get(0), sides.get(1), condition.negated());
+    }
+
+    private Expr isJson(Condition.IsJson condition) {
+        int position = condition.position();
+        Expr operand = expressions.bind(condition.operand());
+        if (Coercer.isUnknown(operand) || operand.type().kind().isString()) {
+            operand = coercer.to(operand, SqlType.TEXT, CastContext.EXPLICIT, position);
+        }
+        SqlType type = operand.type();
+        if (!List.of(SqlType.TEXT, SqlType.JSON, SqlType.JSONB, SqlType.BYTEA).contains(type)) {
+            throw Errors.error(
+                    ErrorCode.DATATYPE_MISMATCH,
+                    "cannot use type " + type.format() + " in IS JSON predicate",
+                    position);
+        }
+        WrittenArguments types =
+                new WrittenArguments(List.of(type, SqlType.TEXT, SqlType.BOOL), List.of(), false);
+        Expr call =
+                new Expr.Call(
+                        Callee.of(
+                                (ResolvedFunction)
+                                        expressions
+                                                .binding()
+                                                .functions()
+                                                .resolve("pg_is_json", types)),
+                        List.of(
+                                operand,
+                                new Expr.Constant(condition.kind(), SqlType.TEXT),
+                                new Expr.Constant(condition.uniqueKeys(), SqlType.BOOL)));
+        return condition.negated() ? new Expr.Not(call) : call;
     }
 
     private Expr isNormalized(Condition.IsNormalized condition) {

@@ -83,7 +83,7 @@ public final class Binding {
 
     /// Binds the data-modifying statements in a WITH.
     public interface Changes {
-        BoundStatement bind(DataStatement change, Scope scope, int position);
+        BoundStatement bind(DataStatement change, Scope scope);
     }
 
     /// Where a column was named, and how.

@@ -23,6 +23,9 @@ public record Scope(
         List<Table> tables,
         List<Column> columns,
         List<CommonTableName> commonTables) {
+    /// The hidden column that `merge_action()` reads. No identifier is empty.
+    public static final String MERGE_ACTION = "";
+
     public enum WholeRow {
         RECORD,
         /// Null where an outer join found no row.

@@ -7,27 +7,21 @@ import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Databases as bytes.
 public final class DatabaseCodec {
     private static final int VERSION = 1;
 
-    private static final Codec<List<Publication.Action>> ACTIONS =
-            Codecs.mapped(PartCodecs.bits(Publication.Action.class), Set::copyOf, List::copyOf);
-    private static final Codec<Publication> PUBLICATION =
-            Codecs.record(Publication.class).with("actions", ACTIONS);
     private static final Codec<Replication.Identity> IDENTITY =
             Codecs.record(Replication.Identity.class).with("kind", PartCodecs.LETTER);
     private static final Codec<Replication> REPLICATION =
             Codecs.record(Replication.class)
-                    .with("publications", Codecs.list(PUBLICATION))
+                    .with("publications", Codecs.list(PublicationCodec.CODEC))
                     .with("identities", Codecs.list(IDENTITY));
     private static final Codec<List<TextSearchDescriptor>> CONFIGURATIONS =
             Codecs.list(TextSearchDescriptor.class);

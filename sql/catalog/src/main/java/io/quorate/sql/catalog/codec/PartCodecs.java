@@ -35,7 +35,8 @@ final class PartCodecs {
                             .with(2, IndexAttribute.Exclusion.class)
                             .with(3, IndexAttribute.IcuVersion.class)
                             .with(4, IndexAttribute.UnicodeClasses.class)
-                            .with(5, IndexAttribute.HashSharded.class));
+                            .with(5, IndexAttribute.HashSharded.class)
+                            .with(6, IndexAttribute.BtreeClasses.class));
 
     record QueryLayout(String sql, List<String> searchPath, List<StoredQuery.Source> sources) {}
 

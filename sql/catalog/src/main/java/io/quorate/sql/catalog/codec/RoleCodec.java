@@ -25,10 +25,19 @@ public final class RoleCodec {
     /// Version 1 has no password, default rights and settings.
     private static final int ROLE_VERSION = 2;
 
+    /// Written only for a role whose memberships have options.
+    private static final int OPTIONS_VERSION = 3;
+
     private static final int RIGHTS_VERSION = 1;
 
     private static final Codec<Set<Attribute>> ATTRIBUTES = PartCodecs.bits(Attribute.class);
     private static final Codec<List<Membership>> MEMBERSHIPS = Codecs.list(Membership.class);
+    private static final Codec<List<Membership>> PLAIN_MEMBERSHIPS =
+            Codecs.list(
+                    Codecs.record(Membership.class)
+                            .without("inherit", null)
+                            .without("maySet", true)
+                            .without("grantor", RoleDescriptor.SUPERUSER));
     private static final Codec<List<Grant>> GRANTS =
             Codecs.list(
                     Codecs.record(Grant.class)
@@ -45,7 +54,8 @@ public final class RoleCodec {
 
     public static ByteSlice write(RoleDescriptor role) {
         ByteWriter out = new ByteWriter(48);
-        out.putByte(ROLE_VERSION);
+        int version = role.hasMembershipOptions() ? OPTIONS_VERSION : ROLE_VERSION;
+        out.putByte(version);
         out.putVarLong(role.oid());
         out.putString(role.name());
         ATTRIBUTES.write(role.attributes(), out);
@@ -55,7 +65,7 @@ public final class RoleCodec {
         if (until != null) {
             out.putString(until);
         }
-        MEMBERSHIPS.write(role.memberships(), out);
+        memberships(version).write(role.memberships(), out);
         ScramVerifier password = role.password();
         out.putString(password == null ? "" : password.text());
         DEFAULTS.write(role.defaultRights(), out);
@@ -74,14 +84,14 @@ public final class RoleCodec {
 
     public static RoleDescriptor readRole(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
-        int version = readVersion(in, ROLE_VERSION);
+        int version = readVersion(in, OPTIONS_VERSION);
         RoleDescriptor role =
                 RoleDescriptor.of(in.getVarLong(), in.getString(), Set.of())
                         .withOptions(
                                 ATTRIBUTES.read(in),
                                 in.getInt(),
                                 in.getBoolean() ? in.getString() : null)
-                        .withMemberships(MEMBERSHIPS.read(in));
+                        .withMemberships(memberships(version).read(in));
         if (version == 1) {
             return role;
         }
@@ -95,6 +105,10 @@ public final class RoleCodec {
             role = role.withSettings(database, values);
         }
         return role;
+    }
+
+    private static Codec<List<Membership>> memberships(int version) {
+        return version < OPTIONS_VERSION ? PLAIN_MEMBERSHIPS : MEMBERSHIPS;
     }
 
     private static @Nullable ScramVerifier readPassword(ByteReader in) {

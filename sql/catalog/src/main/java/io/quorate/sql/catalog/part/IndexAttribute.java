@@ -45,6 +45,21 @@ public sealed interface IndexAttribute {
     /// The index is hash-sharded: its keys begin with a bucket that is computed from their columns.
     record HashSharded(int buckets) implements IndexAttribute {}
 
+    /// The operator classes of an ordered index that has some other than the defaults. They are only shown: the order of a
+    /// key follows from its type and its [ColumnOrder].
+    ///
+    /// @param classes one for each key
+    record BtreeClasses(List<BtreeClass> classes) implements IndexAttribute {
+        public BtreeClasses {
+            classes = List.copyOf(classes);
+        }
+    }
+
+    /// @param impliesCollation whether any collation of the key comes from this class, not from a COLLATE clause
+    record BtreeClass(String name, boolean impliesCollation) {
+        public static final BtreeClass DEFAULT = new BtreeClass("", false);
+    }
+
     /// The index serves an EXCLUDE constraint. Its columns are those compared by `=`, then those compared by `&&`.
     ///
     /// @param isGist whether it was declared `USING gist`; it is an ordered index all the same

@@ -246,6 +246,14 @@ public record IndexDescriptor(
                 : with(new IndexAttribute.HashSharded(buckets));
     }
 
+    /// @param key counted from 0
+    public IndexAttribute.BtreeClass btreeClass(int key) {
+        IndexAttribute.BtreeClasses written = attribute(IndexAttribute.BtreeClasses.class);
+        return written == null || isExclusion()
+                ? IndexAttribute.BtreeClass.DEFAULT
+                : written.classes().get(key);
+    }
+
     public AccessMethod method() {
         return attribute(IndexAttribute.Inverted.class) == null
                 ? AccessMethod.BTREE

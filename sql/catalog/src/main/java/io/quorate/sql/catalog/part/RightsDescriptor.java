@@ -28,7 +28,8 @@ public record RightsDescriptor(long object, long owner, @Nullable List<Grant> gr
         CREATE('C'),
         TEMPORARY('T'),
         CONNECT('c'),
-        EXECUTE('X');
+        EXECUTE('X'),
+        MAINTAIN('m');
 
         private final char letter;
 
@@ -62,7 +63,16 @@ public record RightsDescriptor(long object, long owner, @Nullable List<Grant> gr
             return letter;
         }
 
-        /// What ALL PRIVILEGES means.
+        /// What GRANT can name, and REVOKE ALL takes.
+        public Set<Right> validRights() {
+            Set<Right> valid = EnumSet.copyOf(rights());
+            if (this == TABLE) {
+                valid.add(Right.MAINTAIN);
+            }
+            return valid;
+        }
+
+        /// What GRANT ALL gives. As in PostgreSQL 15, that is without MAINTAIN.
         public Set<Right> rights() {
             return switch (this) {
                 case TABLE -> EnumSet.range(Right.INSERT, Right.TRIGGER);

@@ -6,7 +6,9 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.DeclaredDomains;
+import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Replication;
+import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -15,8 +17,10 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
@@ -56,6 +60,12 @@ public final class CatalogVersions {
                 clusterVersion, required -> new CatalogVersions(required).add(extension));
     }
 
+    public static void check(RightsDescriptor rights, int clusterVersion) {
+        RequiredVersion.check(
+                clusterVersion,
+                required -> new CatalogVersions(required).addGrants(rights.grants()));
+    }
+
     private void add(Catalog catalog) {
         required.addIf(!catalog.settings().isEmpty(), ClusterFeature.CLUSTER_SETTINGS);
         addSettings(catalog.settings());
@@ -70,6 +80,7 @@ public final class CatalogVersions {
             required.addIf(DeclaredDomains.areNestedIn(objects), ClusterFeature.NESTED_DOMAINS);
             required.addIf(Collations.occurIn(objects), ClusterFeature.COLLATIONS);
             objects.all().forEach(this::addObject);
+            objects.rights().values().forEach(rights -> addGrants(rights.grants()));
         }
     }
 
@@ -86,6 +97,11 @@ public final class CatalogVersions {
         switch (object) {
             case TableDescriptor table -> add(table);
             case ViewDescriptor view -> add(view);
+            case RoleDescriptor role -> add(role);
+            case Publication publication ->
+                    required.addIf(
+                            publication.includesGenerated(),
+                            ClusterFeature.PUBLISHED_GENERATED_COLUMNS);
             case TypeDescriptor type -> add(type);
             case RoutineDescriptor routine -> add(routine);
             case DatabaseDescriptor.Extension extension -> add(AvailableExtension.of(extension));
@@ -97,6 +113,9 @@ public final class CatalogVersions {
         for (IndexDescriptor index : table.indexes()) {
             required.addIf(index.nullsNotDistinct(), ClusterFeature.NULLS_NOT_DISTINCT);
             required.addIf(!index.attributes().isEmpty(), ClusterFeature.INDEX_ATTRIBUTES);
+            required.addIf(
+                    index.attribute(IndexAttribute.BtreeClasses.class) != null,
+                    ClusterFeature.BTREE_CLASSES);
             required.addIf(index.hasUnicodeClasses(), ClusterFeature.UNICODE_CLASSES);
             required.addIf(index.hashBuckets() > 0, ClusterFeature.HASH_SHARDING);
         }
@@ -124,6 +143,20 @@ public final class CatalogVersions {
         if (table.query() != null) {
             addConstants(table.query().definition().sql());
         }
+    }
+
+    private void add(RoleDescriptor role) {
+        required.addIf(role.hasMembershipOptions(), ClusterFeature.MEMBERSHIP_OPTIONS);
+        role.defaultRights().forEach(each -> addGrants(each.grants()));
+    }
+
+    private void addGrants(@Nullable List<RightsDescriptor.Grant> grants) {
+        required.addIf(
+                grants != null
+                        && grants.stream()
+                                .anyMatch(each ->
+                                        each.rights().contains(RightsDescriptor.Right.MAINTAIN)),
+                ClusterFeature.MAINTAIN_PRIVILEGE);
     }
 
     private void add(ViewDescriptor view) {

@@ -26,7 +26,9 @@ final class RoleCodecTest {
                         Set.of(Attribute.SUPERUSER, Attribute.BYPASSRLS),
                         -1,
                         "2030-01-01 00:00:00+00",
-                        List.of(new Membership(20_001, true), new Membership(20_002, false)),
+                        List.of(
+                                new Membership(20_001, true),
+                                new Membership(20_002, false, false, false, 20_001)),
                         ScramVerifier.parse(
                                 "SCRAM-SHA-256$4096:W22ZaJ0SNY7soEsUEjb6gQ==$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=:wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU="),
                         List.of(

@@ -77,6 +77,21 @@ public final class Extensions {
         }
     }
 
+    /// Each extension has one version.
+    public static void update(ObjectStatement.UpdateExtension statement, DdlSession session) {
+        String name = statement.name().text();
+        String version = AvailableExtension.of(require(name, session.changes().known())).version();
+        if (statement.version() != null && !statement.version().equals(version)) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE,
+                    "extension \"%s\" has no update path from version \"%s\" to version \"%s\""
+                            .formatted(name, version, statement.version()));
+        }
+        session.notice(
+                "00000",
+                "version \"%s\" of extension \"%s\" is already installed".formatted(version, name));
+    }
+
     private static Extension language(@Nullable String namespace) {
         if (namespace != null && !namespace.equals(Schema.PG_CATALOG)) {
             throw new QuorateException(

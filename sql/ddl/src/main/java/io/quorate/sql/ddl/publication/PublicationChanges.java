@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.publication;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -67,6 +69,7 @@ public record PublicationChanges(DdlSession session) {
                         principal.oid(),
                         create.isForAllTables(),
                         List.of(Action.values()),
+                        false,
                         false,
                         List.of(),
                         List.of());
@@ -226,6 +229,7 @@ public record PublicationChanges(DdlSession session) {
     private static Publication withOptions(Publication publication, List<Option> options) {
         List<Action> actions = publication.actions();
         boolean isViaRoot = publication.isViaRoot();
+        boolean includesGenerated = publication.includesGenerated();
         Set<String> seen = new HashSet<>();
         for (Option option : options) {
             if (!seen.add(option.name())) {
@@ -242,13 +246,27 @@ public record PublicationChanges(DdlSession session) {
                                                 .map(PublicationChanges::action)
                                                 .toList();
                 case "publish_via_partition_root" -> isViaRoot = option.flag();
+                case "publish_generated_columns" -> includesGenerated = includesGenerated(option);
                 default ->
                         throw new QuorateException(
                                 ErrorCode.SYNTAX_ERROR,
                                 "unrecognized publication parameter: \"" + option.name() + "\"");
             }
         }
-        return publication.withOptions(actions, isViaRoot);
+        return publication.withOptions(actions, isViaRoot).withGenerated(includesGenerated);
+    }
+
+    private static boolean includesGenerated(Option option) {
+        return switch (option.text().toLowerCase(Locale.ROOT)) {
+            case "stored" -> true;
+            case "none" -> false;
+            default ->
+                    throw new QuorateException(
+                                    ErrorCode.SYNTAX_ERROR,
+                                    "invalid value for publication parameter \"%s\": \"%s\""
+                                            .formatted(option.name(), option.text()))
+                            .withDetail("Valid values are \"none\" and \"stored\".");
+        };
     }
 
     private static Action action(String word) {
@@ -263,6 +281,9 @@ public record PublicationChanges(DdlSession session) {
     }
 
     private void put(Publication publication) {
+        if (publication.includesGenerated()) {
+            session.changes().require(ClusterFeature.PUBLISHED_GENERATED_COLUMNS);
+        }
         for (Member member : publication.tables()) {
             TableDescriptor table = tableOf(member);
             boolean hasList = !member.columnIds().isEmpty();

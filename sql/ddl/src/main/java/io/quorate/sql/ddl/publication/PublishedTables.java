@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.publication;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -92,11 +93,7 @@ record PublishedTables(DdlSession session) {
         for (Name name : written.columns()) {
             ColumnDescriptor column = column(name.text(), table);
             if (column.isGenerated()) {
-                throw new QuorateException(
-                        ErrorCode.INVALID_COLUMN_REFERENCE,
-                        "cannot use generated column \""
-                                + name.text()
-                                + "\" in publication column list");
+                session.changes().require(ClusterFeature.PUBLISHED_GENERATED_COLUMNS);
             }
             if (!columns.add(column.id())) {
                 throw new QuorateException(

@@ -45,7 +45,10 @@ final class DefaultPrivileges {
                 statement.roles().isEmpty()
                         ? List.of(new Name("current_user", 0))
                         : statement.roles()) {
-            session.principal().requireMemberOf(Roles.resolve(name, session));
+            RoleDescriptor creator = Roles.resolve(name, session);
+            if (!session.principal().hasPrivilegesOf(creator.oid())) {
+                session.principal().requireMemberOf(creator);
+            }
             for (long namespace : namespaces) {
                 RoleDescriptor role = Roles.changeable(name, session);
                 Schema schema = session.changes().known();
@@ -95,7 +98,9 @@ final class DefaultPrivileges {
 
     private static Set<Right> rights(GrantRights grant, Kind kind) {
         Set<Right> rights =
-                grant.privileges().isEmpty() ? kind.rights() : EnumSet.noneOf(Right.class);
+                grant.privileges().isEmpty()
+                        ? GrantTargets.all(grant, kind)
+                        : EnumSet.noneOf(Right.class);
         for (RoleStatement.Privilege privilege : grant.privileges()) {
             if (!privilege.columns().isEmpty()) {
                 throw new QuorateException(

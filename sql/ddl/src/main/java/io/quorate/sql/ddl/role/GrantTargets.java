@@ -49,6 +49,11 @@ final class GrantTargets {
         return grantees;
     }
 
+    /// What ALL PRIVILEGES means in a statement.
+    static Set<Right> all(GrantRights statement, Kind kind) {
+        return statement.revoke() ? kind.validRights() : kind.rights();
+    }
+
     static Set<Right> rights(Privilege privilege, Kind kind) {
         if (privilege.name().equals("all")) {
             return Acls.OF_COLUMNS;
@@ -69,7 +74,8 @@ final class GrantTargets {
                     .withPosition(privilege.position());
         }
         boolean isOfColumns = !privilege.columns().isEmpty();
-        if (right == null || !(isOfColumns ? Acls.OF_COLUMNS : kind.rights()).contains(right)) {
+        if (right == null
+                || !(isOfColumns ? Acls.OF_COLUMNS : kind.validRights()).contains(right)) {
             throw new QuorateException(
                     ErrorCode.INVALID_GRANT_OPERATION,
                     "invalid privilege type "

@@ -53,7 +53,7 @@ public final class Grants {
     /// The rights that the statement names, by column; 0 is the whole object.
     private Map<Integer, Set<Right>> wanted(Securable object, Schema schema) {
         if (statement.privileges().isEmpty()) {
-            return Map.of(0, object.kind().rights());
+            return Map.of(0, GrantTargets.all(statement, object.kind()));
         }
         Map<Integer, Set<Right>> wanted = new TreeMap<>();
         for (Privilege privilege : statement.privileges()) {
@@ -78,7 +78,7 @@ public final class Grants {
         Set<Right> rights = EnumSet.copyOf(wanted);
         rights.retainAll(acl.ownOptions(grantor, column));
         if (rights.isEmpty()
-                && object.kind().rights().stream()
+                && object.kind().validRights().stream()
                         .noneMatch(right -> actor.hasOnColumn(right, object, column))) {
             throw object.denied();
         }

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.role;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -10,9 +11,11 @@ import io.quorate.sql.catalog.RoleDescriptor.Membership;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.RoleStatement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// GRANT and REVOKE of roles.
@@ -20,18 +23,52 @@ final class Memberships {
     private Memberships() {}
 
     static void run(RoleStatement.GrantRoles statement, DdlSession session) {
+        Long grantor = grantor(statement.grantor(), session);
         for (Name group : statement.roles()) {
             for (Name member : statement.grantees()) {
                 if (statement.revoke()) {
-                    leave(group, member, statement.optionOnly(), session);
+                    leave(group, member, statement, grantor, session);
                 } else {
-                    join(group, member, statement.withAdminOption(), session);
+                    join(group, member, statement.options(), grantor, session);
                 }
             }
         }
     }
 
-    static void join(Name groupName, Name memberName, boolean admin, DdlSession session) {
+    /// Null unless GRANTED BY names one. The statement is then about the grants of all grantors.
+    private static @Nullable Long grantor(@Nullable Name name, DdlSession session) {
+        if (name == null || !session.changes().allows(ClusterFeature.MEMBERSHIP_OPTIONS)) {
+            Roles.warnOfOtherGrantor(name, session);
+            return null;
+        }
+        RoleDescriptor grantor = Roles.resolve(name, session);
+        if (!session.principal().hasPrivilegesOf(grantor.oid())) {
+            throw Principal.refusal(
+                            "permission denied to grant privileges as role \""
+                                    + grantor.name()
+                                    + "\"")
+                    .withDetail(
+                            "Only roles with privileges of role \"%s\" may grant privileges as this role."
+                                    .formatted(grantor.name()));
+        }
+        return grantor.oid();
+    }
+
+    static void join(Name group, Name member, boolean admin, DdlSession session) {
+        join(
+                group,
+                member,
+                admin ? List.of(new Option("admin", null, 0)) : List.of(),
+                null,
+                session);
+    }
+
+    private static void join(
+            Name groupName,
+            Name memberName,
+            List<Option> options,
+            @Nullable Long grantor,
+            DdlSession session) {
         RoleDescriptor group = administered(groupName, session);
         RoleDescriptor member = Roles.changeable(memberName, session);
         if (group.oid() == RoleDirectory.DATABASE_OWNER) {
@@ -44,35 +81,111 @@ final class Memberships {
             throw new QuorateException(
                     ErrorCode.INVALID_GRANT_OPERATION, relation(group, "is a", member));
         }
-        if (member.memberships().stream()
-                .anyMatch(each -> each.role() == group.oid() && (each.admin() || !admin))) {
-            session.notice("00000", relation(member, "is already a", group));
-            return;
+        checkPredefined(group, session);
+        Predicate<Membership> isMeant = grantsOf(group, grantor);
+        List<Membership> all = new ArrayList<>(member.memberships());
+        if (all.stream().noneMatch(isMeant)) {
+            all.add(
+                    new Membership(
+                            group.oid(),
+                            false,
+                            null,
+                            true,
+                            grantor == null ? RoleDirectory.SUPERUSER : grantor));
         }
-        replace(member, group.oid(), new Membership(group.oid(), admin), session.changes());
+        all.replaceAll(each -> isMeant.test(each) ? withOptions(each, options) : each);
+        if (all.equals(member.memberships())) {
+            session.notice("00000", relation(member, "is already a", group));
+        } else {
+            session.changes().put(member.withMemberships(all));
+        }
+    }
+
+    private static void checkPredefined(RoleDescriptor group, DdlSession session) {
+        boolean hasNoEffect = RoleDirectory.WITHOUT_EFFECT.contains(group);
+        if (hasNoEffect
+                || group.oid() == RoleDirectory.CHECKPOINT
+                || group.oid() == RoleDirectory.MAINTAIN) {
+            session.changes().require(ClusterFeature.PREDEFINED_ROLES);
+        }
+        if (hasNoEffect) {
+            session.notice("01000", "membership in role \"" + group.name() + "\" has no effect");
+        }
+    }
+
+    private static Membership withOptions(Membership old, List<Option> options) {
+        boolean admin = old.admin();
+        Boolean inherit = old.inherit();
+        boolean maySet = old.maySet();
+        for (Option option : options) {
+            switch (option.name()) {
+                case "admin" -> admin = option.flag();
+                case "inherit" -> inherit = option.flag();
+                default -> maySet = option.flag();
+            }
+        }
+        return new Membership(old.role(), admin, inherit, maySet, old.grantor());
     }
 
     /// Ends all memberships in a role.
     static void dissolve(RoleDescriptor group, SchemaTransaction changes) {
-        for (RoleDescriptor member : List.copyOf(changes.known().roles())) {
-            if (isDirectMember(member, group)) {
-                replace(member, group.oid(), null, changes);
-            }
+        for (RoleDescriptor member : holders(grantsOf(group, null), changes)) {
+            changes.put(without(member, grantsOf(group, null)));
         }
     }
 
     private static void leave(
-            Name groupName, Name memberName, boolean optionOnly, DdlSession session) {
+            Name groupName,
+            Name memberName,
+            RoleStatement.GrantRoles statement,
+            @Nullable Long grantor,
+            DdlSession session) {
         RoleDescriptor group = administered(groupName, session);
         RoleDescriptor member = Roles.changeable(memberName, session);
-        if (isDirectMember(member, group)) {
-            replace(
-                    member,
-                    group.oid(),
-                    optionOnly ? new Membership(group.oid(), false) : null,
-                    session.changes());
-        } else {
-            session.warn("01000", relation(member, "is not a", group));
+        Predicate<Membership> isMeant = grantsOf(group, grantor);
+        if (member.memberships().stream().noneMatch(isMeant)) {
+            session.warn(
+                    "01000",
+                    relation(member, "is not a", group)
+                            + (grantor == null ? "" : " by that grantor"));
+            return;
+        }
+        RoleDescriptor changed =
+                statement.options().isEmpty()
+                        ? without(member, isMeant)
+                        : member.withMemberships(
+                                member.memberships().stream()
+                                        .map(each ->
+                                                isMeant.test(each)
+                                                        ? withOptions(each, statement.options())
+                                                        : each)
+                                        .toList());
+        revoke(group, member, changed, statement.cascade(), session.changes());
+    }
+
+    /// Stores a member after a REVOKE. If it has lost its admin option, the grants in its name go too.
+    private static void revoke(
+            RoleDescriptor group,
+            RoleDescriptor before,
+            RoleDescriptor after,
+            boolean cascade,
+            SchemaTransaction changes) {
+        changes.put(after);
+        if (!isAdmin(before, group)
+                || isAdmin(after, group)
+                || after.oid() == RoleDirectory.SUPERUSER) {
+            return;
+        }
+        Predicate<Membership> depends = grantsOf(group, after.oid());
+        for (RoleDescriptor holder : holders(depends, changes)) {
+            if (!cascade) {
+                throw new QuorateException(
+                                ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
+                                "dependent privileges exist")
+                        .withHint("Use CASCADE to revoke them too.");
+            }
+            RoleDescriptor current = RoleDirectory.require(changes.known(), holder.name());
+            revoke(group, current, without(current, depends), true, changes);
         }
     }
 
@@ -89,21 +202,25 @@ final class Memberships {
         return group;
     }
 
-    private static boolean isDirectMember(RoleDescriptor member, RoleDescriptor group) {
-        return member.memberships().stream().anyMatch(each -> each.role() == group.oid());
+    /// @param grantor null for any
+    private static Predicate<Membership> grantsOf(RoleDescriptor group, @Nullable Long grantor) {
+        return each -> each.role() == group.oid() && (grantor == null || each.grantor() == grantor);
     }
 
-    private static void replace(
-            RoleDescriptor member,
-            long group,
-            @Nullable Membership membership,
-            SchemaTransaction changes) {
-        List<Membership> all = new ArrayList<>(member.memberships());
-        all.removeIf(each -> each.role() == group);
-        if (membership != null) {
-            all.add(membership);
-        }
-        changes.put(member.withMemberships(all));
+    private static boolean isAdmin(RoleDescriptor member, RoleDescriptor group) {
+        return member.memberships().stream().anyMatch(grantsOf(group, null).and(Membership::admin));
+    }
+
+    private static List<RoleDescriptor> holders(
+            Predicate<Membership> grants, SchemaTransaction changes) {
+        return changes.known().roles().stream()
+                .filter(each -> each.memberships().stream().anyMatch(grants))
+                .toList();
+    }
+
+    private static RoleDescriptor without(RoleDescriptor member, Predicate<Membership> grants) {
+        return member.withMemberships(
+                member.memberships().stream().filter(grants.negate()).toList());
     }
 
     private static String relation(RoleDescriptor member, String verb, RoleDescriptor group) {

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.role;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -48,7 +49,6 @@ public final class Roles {
                 yield "DROP ROLE";
             }
             case RoleStatement.GrantRoles grant -> {
-                warnOfOtherGrantor(grant.grantor(), session);
                 Memberships.run(grant, session);
                 yield grant.revoke() ? "REVOKE ROLE" : "GRANT ROLE";
             }
@@ -98,6 +98,18 @@ public final class Roles {
     /// Throws UNDEFINED_OBJECT if there is no such role.
     public static RoleDescriptor resolve(Name name, DdlSession session) {
         return RoleDirectory.resolve(name, session.changes().known(), session.principal());
+    }
+
+    /// The role of COMMENT ON ROLE; throws unless the session may comment on it.
+    public static RoleDescriptor commented(String name, DdlSession session) {
+        session.changes().require(ClusterFeature.ROLE_COMMENTS);
+        RoleDescriptor role = changeable(new Name(name, 0), session);
+        Principal actor = session.principal();
+        require(actor.isSuperuser() || !role.has(Attribute.SUPERUSER), "must be superuser");
+        require(actor.has(Attribute.CREATEROLE), "must have CREATEROLE privilege");
+        // A comment needs a stored object, which the first superuser may not be yet.
+        session.changes().put(role);
+        return role;
     }
 
     /// As [#resolve]; the predefined roles are refused.
@@ -230,6 +242,7 @@ public final class Roles {
                                                         dependents.size(), DEPENDENTS_SHOWN_MAX))));
             }
             Memberships.dissolve(role, changes);
+            changes.comment(role.address(), null);
             changes.remove(role);
         }
     }
@@ -255,7 +268,7 @@ public final class Roles {
         }
     }
 
-    private static void warnOfOtherGrantor(@Nullable Name grantor, DdlSession session) {
+    static void warnOfOtherGrantor(@Nullable Name grantor, DdlSession session) {
         Principal current = session.principal();
         if (grantor != null
                 && RoleDirectory.resolve(grantor, current.schema(), current).oid()

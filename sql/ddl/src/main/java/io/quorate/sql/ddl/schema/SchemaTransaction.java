@@ -473,6 +473,15 @@ public final class SchemaTransaction {
         CatalogVersions.check(extension, manager.env().clusterVersion());
     }
 
+    public boolean allows(ClusterFeature feature) {
+        return feature.isActive(manager.env());
+    }
+
+    /// Throws 0A000 unless every node understands the feature.
+    public void require(ClusterFeature feature) {
+        feature.require(manager.env());
+    }
+
     public void requireNullsNotDistinct() {
         ClusterFeature.NULLS_NOT_DISTINCT.require(manager.env());
     }
@@ -700,6 +709,7 @@ public final class SchemaTransaction {
     }
 
     public void put(RightsDescriptor rights) {
+        CatalogVersions.check(rights, manager.env().clusterVersion());
         boolean isOfDatabase = catalog().database(rights.object()) != null;
         changeIn(
                 isOfDatabase ? Catalog.SHARED : temporary.database(),

@@ -94,7 +94,8 @@ final class IndexAdoption {
             ColumnOrder own = index.orders().get(i);
             ColumnOrder usual = ColumnOrder.of(table.columnsOf(index).get(i));
             if (own.options() != usual.options()
-                    || Collation.conflict(own.collation(), usual.collation())) {
+                    || Collation.conflict(own.collation(), usual.collation())
+                    || !index.btreeClass(i).name().isEmpty()) {
                 return "index "
                         + quoted
                         + " column number "

@@ -139,6 +139,7 @@ public final class IndexChanges {
         } else {
             index = index.withHashBuckets(HashSharding.bucketsIn(statement.storage()));
             indexed.forEach(TableBuilder::requireIndexable);
+            index = BtreeOperatorClasses.applied(statement, index, indexed, session);
         }
         StorageHints.accept(
                 HashSharding.others(statement.storage()), statement.tablespace(), session);
@@ -211,7 +212,7 @@ public final class IndexChanges {
         return copy;
     }
 
-    /// The operator class of a key is not kept, but one of `text` would change which keys of `citext` are duplicates.
+    /// The operator class of a key does not change its equality, while one of `text` would change which keys of `citext` are duplicates.
     ///
     /// @param ids of the columns of the statement's elements
     private static void requireOwnEquality(

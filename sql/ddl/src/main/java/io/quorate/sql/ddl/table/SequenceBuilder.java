@@ -68,6 +68,7 @@ public final class SequenceBuilder {
                 case SequenceOption.Cycle cycle -> cycles = cycle.cycle();
                 case SequenceOption.OwnedBy _,
                         SequenceOption.Restart _,
+                        SequenceOption.Logging _,
                         SequenceOption.SequenceName _ -> {
                     // The caller's.
                 }

@@ -2,11 +2,16 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Option;
+import io.quorate.sql.parse.ast.QualifiedName;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -31,6 +36,7 @@ public final class StorageHints {
                     "autovacuum_vacuum_cost_limit",
                     "autovacuum_vacuum_insert_scale_factor",
                     "autovacuum_vacuum_insert_threshold",
+                    "autovacuum_vacuum_max_threshold",
                     "autovacuum_vacuum_scale_factor",
                     "autovacuum_vacuum_threshold",
                     "buffering",
@@ -42,7 +48,9 @@ public final class StorageHints {
                     "pages_per_range",
                     "parallel_workers",
                     "toast_tuple_target",
+                    "user_catalog_table",
                     "vacuum_index_cleanup",
+                    "vacuum_max_eager_freeze_failure_rate",
                     "vacuum_truncate");
 
     /// Before an option that is about long values only.
@@ -50,7 +58,7 @@ public final class StorageHints {
 
     /// The values of SET STORAGE and SET COMPRESSION.
     private static final Set<String> STORAGE_TYPES =
-            Set.of("plain", "external", "extended", "main");
+            Set.of("default", "plain", "external", "extended", "main");
 
     private static final Set<String> COMPRESSION_METHODS = Set.of("default", "pglz", "lz4");
 
@@ -110,6 +118,65 @@ public final class StorageHints {
         }
         if (tablespace != null) {
             session.notice("01000", "tablespace \"" + tablespace.text() + "\" has no effect");
+        }
+    }
+
+    static void accept(AlterAction.ClusterOn cluster, TableDescriptor table, DdlSession session) {
+        requireIndex(cluster.index(), table);
+        session.notice("01000", "CLUSTER ON has no effect");
+    }
+
+    /// Checks what the statement names, and returns its command tag.
+    public static String accept(ObjectStatement.Tuning statement, DdlSession session) {
+        QualifiedName name = statement.table();
+        if (name != null) {
+            TableDescriptor table = Relations.findTable(name, session);
+            if (table == null) {
+                throw new QuorateException(
+                        ErrorCode.UNDEFINED_TABLE,
+                        "relation \"" + String.join(".", name.parts()) + "\" does not exist");
+            }
+            statement.keys().forEach(key -> session.definitions().key(key, false, table));
+            if (statement.index() != null) {
+                requireIndex(statement.index(), table);
+            }
+        }
+        session.notice("01000", "this " + statement.command() + " has no effect");
+        return statement.command();
+    }
+
+    /// False unless the name is that of an index or sequence, and the action only tunes it.
+    public static boolean acceptOnIndexOrSequence(
+            QualifiedName name, AlterAction action, DdlSession session) {
+        Schema schema = session.changes().known();
+        String namespace = ObjectNames.schemaOf(name);
+        if (action instanceof AlterAction.SetLogged
+                && schema.findSequence(namespace, name.last(), session.searchPath()) != null) {
+            session.notice("01000", "every sequence is logged");
+            return true;
+        }
+        if (schema.findTableOfIndex(namespace, name.last(), session.searchPath()) == null) {
+            return false;
+        }
+        switch (action) {
+            case AlterAction.SetStorage set -> accept(set.options(), null, session);
+            case AlterAction.ResetStorage reset -> accept(reset.options(), null, session);
+            case AlterAction.SetTablespace set -> accept(List.of(), set.tablespace(), session);
+            case AlterAction.ColumnHint hint ->
+                    session.notice("01000", "\"" + hint.hint() + "\" has no effect");
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static void requireIndex(Name index, TableDescriptor table) {
+        if (table.indexes().stream().noneMatch(each -> each.name().equals(index.text()))) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_OBJECT,
+                    "index \"%s\" for table \"%s\" does not exist"
+                            .formatted(index.text(), table.name()));
         }
     }
 }

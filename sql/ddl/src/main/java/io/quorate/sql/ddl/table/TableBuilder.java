@@ -73,6 +73,7 @@ public final class TableBuilder {
     private final List<PendingIndex> plainIndexes = new ArrayList<>();
     private final List<PendingReference> references = new ArrayList<>();
     private final List<Constraint.Exclude> exclusions = new ArrayList<>();
+    private final List<Name> notNullColumns = new ArrayList<>();
     private int nextColumnId = 1;
 
     /// The columns of parents that the statement has not defined itself so far.
@@ -425,6 +426,10 @@ public final class TableBuilder {
                             new PendingReference(
                                     key, key.columns().stream().map(Name::text).toList()));
             case Constraint.Exclude exclude -> exclusions.add(exclude);
+            case Constraint.NotNullOn written ->
+                    notNullColumns.add(NotNullConstraints.columnOf(written));
+            case Constraint.WithoutEffect clause ->
+                    session.notice("01000", clause.subject() + " has no effect, and is not kept");
             case Constraint.NotNull _,
                     Constraint.Null _,
                     Constraint.Default _,
@@ -501,6 +506,7 @@ public final class TableBuilder {
                             "column \"" + name + "\" inherits conflicting default values")
                     .withHint("To resolve the conflict, specify a default explicitly.");
         }
+        notNullColumns.forEach(name -> setNotNull(name.text()));
         List<Key> all = Stream.concat(keys.stream(), copiedKeys.stream()).toList();
         Key primaryKey = null;
         for (Key key : all) {
@@ -700,6 +706,16 @@ public final class TableBuilder {
                 .withPosition(position);
     }
 
+    private void setNotNull(String name) {
+        int position = positionOf(name);
+        if (position < 0) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_COLUMN,
+                    "column \"%s\" of relation \"%s\" does not exist".formatted(name, tableName));
+        }
+        columns.set(position, columns.get(position).withNotNull(true));
+    }
+
     private void setNotNull(Key primaryKey) {
         columns.replaceAll(column ->
                 primaryKey.columns().contains(column.name()) ? column.withNotNull(true) : column);
@@ -707,7 +723,11 @@ public final class TableBuilder {
 
     private ColumnDescriptor constrain(ColumnDescriptor column, Constraint constraint) {
         return switch (constraint) {
-            case Constraint.NotNull _ -> column.withNotNull(true);
+            case Constraint.NotNull _, Constraint.NotNullOn _ -> column.withNotNull(true);
+            case Constraint.WithoutEffect _ -> {
+                constraint(constraint);
+                yield column;
+            }
             case Constraint.Null _ -> column;
             case Constraint.Default value ->
                     column.withDefault(StoredExpressions.draft(value.value()));
@@ -742,6 +762,9 @@ public final class TableBuilder {
                                     + tableName
                                     + "\"")
                     .withPosition(generated.position());
+        }
+        if (generated.isVirtual()) {
+            session.notice("01000", "virtual generated column \"" + column.name() + "\" is stored");
         }
         return column.generated(
                 ColumnDescriptor.Generation.STORED, StoredExpressions.draft(generated.value()));
@@ -798,6 +821,9 @@ public final class TableBuilder {
 
     private SequenceDescriptor ownSequence(
             ColumnDescriptor column, SqlType type, List<Constraint.SequenceOption> options) {
+        if (options.stream().anyMatch(Constraint.SequenceOption.Logging.class::isInstance)) {
+            session.notice("01000", "every sequence is logged");
+        }
         QualifiedName written = SequenceBuilder.nameOf(options, schemaName);
         String name =
                 written == null

@@ -263,6 +263,7 @@ final class TypeChanges {
         }
         Schema schema = session.changes().known();
         ExclusionChanges.requireTypes(typed, schema);
+        BtreeOperatorClasses.requireTypes(typed);
         return typed.withSecondary(
                 typed.secondary().stream()
                         .map(index -> InvertedIndexes.retyped(index, before, typed, schema))

@@ -155,6 +155,12 @@ record StatementCalls(
     }
 
     @Override
+    public long nextClockTick() {
+        requireGateway();
+        return transactions().clock().nextTick(CallContext.super.nextClockTick());
+    }
+
+    @Override
     public @Nullable Long transactionId(boolean onlyWriting) {
         requireGateway();
         TransactionId id = transactions().locks().id();

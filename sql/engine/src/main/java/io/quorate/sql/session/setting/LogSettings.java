@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,16 @@ public final class LogSettings {
                     define(SLOW, "-1", DURATION),
                     define(CONNECTIONS, "off", ValueRule.bool()),
                     define(STATEMENT, "none", LogSettings::acceptStatements));
+
+    /// Those that PostgreSQL lets a superuser change for a session, with its rules.
+    static final Map<String, ValueRule> OF_SESSIONS =
+            Map.of(
+                    LEVEL,
+                    LogSettings::acceptLevel,
+                    SLOW,
+                    DURATION,
+                    STATEMENT,
+                    ValueRule.oneOf("none", "ddl", "mod", "all"));
 
     private final Supplier<@Nullable Catalog> catalog;
     private volatile long ownSlowMillis = -1;

@@ -169,7 +169,7 @@ public final class SessionRoles {
     }
 
     private boolean maySetRole(RoleDescriptor role) {
-        return Principal.of(newest.get(), sessionUser()).isMemberOf(role.oid());
+        return Principal.of(newest.get(), sessionUser()).maySetRole(role.oid());
     }
 
     private void refuseInDefiner(String setting) {
@@ -189,7 +189,7 @@ public final class SessionRoles {
         long role = name.equals(NONE) ? user : roles.getOrDefault(name, Principal.NOBODY);
         boolean isAllowed =
                 (user == authenticated || Principal.of(schema, authenticated).isSuperuser())
-                        && (role == user || Principal.of(schema, user).isMemberOf(role));
+                        && (role == user || Principal.of(schema, user).maySetRole(role));
         return isAllowed ? role : Principal.NOBODY;
     }
 

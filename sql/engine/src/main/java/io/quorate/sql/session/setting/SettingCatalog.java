@@ -116,6 +116,7 @@ final class SettingCatalog {
         applied("transaction_isolation", "read committed", SettingCatalog::isolation);
         applied("transaction_mode", "pessimistic", oneOf("pessimistic", "optimistic"));
         applied("transaction_read_only", "off", bool());
+        applied("transaction_timeout", "0", TIMEOUT);
         applied(Settings.SENDER_TIMEOUT, "1min", new NumberRule(true, "ms", 0, Integer.MAX_VALUE));
         applied("work_mem", "64MB", WORK_MEMORY);
 
@@ -142,6 +143,8 @@ final class SettingCatalog {
         alwaysDefault("xmlbinary", "base64", oneOf("base64", "hex"));
         alwaysDefault("xmloption", "content", oneOf("content", "document"));
 
+        // The unit of relpages and of some settings.
+        readOnly("block_size", "8192");
         readOnly("in_hot_standby", "off");
         readOnly("integer_datetimes", "on");
         readOnly("is_superuser", "on");
@@ -207,6 +210,7 @@ final class SettingCatalog {
         ValueRule rule =
                 switch (fields[2]) {
                     case "bool" -> bool();
+                    case "string" -> TEXT;
                     case "enum" -> oneOf(fields[6].split(","));
                     default ->
                             new NumberRule(

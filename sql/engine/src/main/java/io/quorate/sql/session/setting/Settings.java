@@ -50,6 +50,7 @@ public final class Settings {
                     "idle_session_timeout",
                     "lock_timeout",
                     "statement_timeout",
+                    "transaction_timeout",
                     REPLICATION_ROLE,
                     SYNCHRONOUS_COMMIT,
                     SessionRoles.ROLE,
@@ -200,6 +201,31 @@ public final class Settings {
         resetTransactionModes();
     }
 
+    /// Whether a superuser asks to change logging for some sessions only. If so, checks the value and sends a notice.
+    public boolean skipsLogSetting(String name, @Nullable String value) {
+        ValueRule rule = LogSettings.OF_SESSIONS.get(key(name));
+        if (rule == null || !isSuperuser.getAsBoolean()) {
+            return false;
+        }
+        if (value != null) {
+            rule.accept(new ValueRule.Input(name, value, require(name), _ -> {}));
+            send(
+                    new Notice(
+                            "NOTICE",
+                            "01000",
+                            "\"" + key(name) + "\" has no effect on single sessions",
+                            null,
+                            "ALTER SYSTEM sets it for the cluster."));
+        }
+        return true;
+    }
+
+    /// Whether the setting tunes a mechanism that only PostgreSQL has.
+    public boolean onlyTunes(String name) {
+        SettingDefinition definition = definitions.get(key(name));
+        return definition != null && definition.effect() == Effect.NONE;
+    }
+
     /// Checks a value that is to be the default of other sessions, and returns it in its normal form.
     public String checkDefault(String name, String value) {
         SettingDefinition definition = define(name);
@@ -236,6 +262,9 @@ public final class Settings {
     /// @param value null to reset the setting
     /// @param local whether the change ends with the transaction
     public void set(String name, @Nullable String value, boolean local, Phase phase) {
+        if (skipsLogSetting(name, value)) {
+            return;
+        }
         SettingDefinition definition = define(name);
         if (definition.effect() == Effect.READ_ONLY) {
             if (value != null) {

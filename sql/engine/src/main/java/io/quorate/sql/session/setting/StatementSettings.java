@@ -9,6 +9,7 @@ import java.util.function.UnaryOperator;
 public record StatementSettings(
         String applicationName,
         long timeoutMillis,
+        long transactionTimeoutMillis,
         long lockTimeoutMillis,
         long idleSessionMillis,
         long idleTransactionMillis,
@@ -37,6 +38,7 @@ public record StatementSettings(
         return new StatementSettings(
                 value.apply("application_name"),
                 millis(value.apply("statement_timeout")),
+                millis(value.apply("transaction_timeout")),
                 millis(value.apply("lock_timeout")),
                 millis(value.apply("idle_session_timeout")),
                 millis(value.apply("idle_in_transaction_session_timeout")),

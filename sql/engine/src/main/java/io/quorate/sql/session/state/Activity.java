@@ -25,6 +25,7 @@ public final class Activity {
     private final Client client;
     private final Settings settings;
     private final Cancels cancels;
+    private final TransactionTimeout transactionTimeout;
     private final BooleanSupplier isInRoutine;
     private final long startNanos;
     private volatile Moment moment;
@@ -44,10 +45,12 @@ public final class Activity {
             Client client,
             Settings settings,
             Cancels cancels,
+            TransactionTimeout transactionTimeout,
             BooleanSupplier isInRoutine) {
         this.isInRoutine = isInRoutine;
         this.settings = settings;
         this.cancels = cancels;
+        this.transactionTimeout = transactionTimeout;
         this.clock = clock;
         this.client = client;
         startNanos = clock.nanos();
@@ -64,6 +67,7 @@ public final class Activity {
     }
 
     public void startTimeout() {
+        transactionTimeout.start();
         cancels.limit(settings.forStatements().timeoutMillis() * 1_000_000);
     }
 

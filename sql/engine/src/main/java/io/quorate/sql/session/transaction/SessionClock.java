@@ -16,6 +16,7 @@ public final class SessionClock {
     private boolean isFirstStatement;
     private long statementMicros;
     private boolean isInRoutine;
+    private long lastTick = Long.MIN_VALUE;
 
     /// When a forwarded statement arrived, by the monotonic clock; null in a client's session.
     private volatile @Nullable Long arrivedNanos;
@@ -41,6 +42,12 @@ public final class SessionClock {
             isFirstStatement = true;
         }
         return transactionMicros;
+    }
+
+    /// Makes readings of the clock strictly increasing.
+    public long nextTick(long reading) {
+        lastTick = Math.max(lastTick + 1, reading);
+        return lastTick;
     }
 
     public long statementMicros() {

@@ -18,7 +18,6 @@ import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
-import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.integrity.TableCheck;
@@ -185,15 +184,13 @@ final class IntegrityStatements {
 
     private static @Nullable String indexNamedIn(UtilityStatement.Rebuild statement) {
         QualifiedName name = statement.name();
-        return name != null && statement.command().equals("reindex index") ? name.last() : null;
+        return statement.command().equals("reindex index") ? name.last() : null;
     }
 
-    /// CLUSTER is refused: rows are always in primary key order. System catalogs have no indexes.
+    /// System catalogs have no indexes.
     private List<TableDescriptor> tablesOf(UtilityStatement.Rebuild statement) {
         QualifiedName name = statement.name();
-        if (name == null || statement.command().equals("cluster")) {
-            throw DdlErrors.unsupported(statement.command(), statement.position());
-        }
+
         Schema schema = session.schema();
         return switch (statement.command()) {
             case "reindex index" -> List.of(session.requireTableOfIndex(name, schema));

@@ -90,6 +90,9 @@ final class SettingStatements {
         Map<String, String> changed = new LinkedHashMap<>(clauses);
         String name = nameOf(change);
         String value = change instanceof SessionStatement.Set set ? valueOf(set) : null;
+        if (settings.skipsLogSetting(name, value)) {
+            return changed;
+        }
         if (value != null && SessionRoles.isRoleSetting(name)) {
             session.roles().checkClause(settings.displayName(name), value);
             changed.put(settings.displayName(name), value);
@@ -115,9 +118,15 @@ final class SettingStatements {
             if (value != null && name.equals(TablePlacement.LEADER_ZONE)) {
                 checkZone(value);
             }
-            changed.put(
-                    name,
-                    ClusterSettings.accept(name, value, message -> session.warn("22023", message)));
+            if (!settings.onlyTunes(name)) {
+                changed.put(
+                        name,
+                        ClusterSettings.accept(
+                                name, value, message -> session.warn("22023", message)));
+            } else if (value != null) {
+                // This sends the notice.
+                settings.checkDefault(name, value);
+            }
         }
         return changed;
     }

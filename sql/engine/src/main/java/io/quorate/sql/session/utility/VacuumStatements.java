@@ -99,7 +99,7 @@ final class VacuumStatements {
 
     /// What only this transaction knows, it has to look at and keep by itself.
     private void analyze(TableDescriptor table, Set<Integer> columnIds) {
-        if (!session.principal().owns(Securable.of(table))
+        if (!session.principal().mayMaintain(Securable.of(table))
                 && !session.principal().owns(Securable.of(session.schema().database()))) {
             session.warn(
                     "01000",

@@ -1,5 +1,7 @@
 package io.quorate.sql.system.pgcatalog;
 
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.builtin.InstalledClasses;
 import io.quorate.sql.catalog.part.IndexAttribute;
@@ -91,7 +93,7 @@ final class AccessMethods {
     static String classClause(IndexDescriptor index, int column, SqlType type, CatalogNames names) {
         IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
         if (inverted == null) {
-            return "";
+            return btreeClassClause(index.btreeClass(column).name(), names);
         }
         Schema schema = names.schema();
         OperatorClass chosen = IndexTerms.classesOf(index).get(column);
@@ -106,6 +108,17 @@ final class AccessMethods {
         return " "
                 + (isBare ? chosen.name() : Identifiers.quote(List.of(namespace, chosen.name())))
                 + (options.isEmpty() ? "" : listed(options));
+    }
+
+    private static String btreeClassClause(String name, CatalogNames names) {
+        DatabaseDescriptor.Extension extension =
+                name.startsWith("citext") ? names.schema().database().extension("citext") : null;
+        String namespace =
+                extension == null ? null : AvailableExtension.schemaOf(extension, names.schema());
+        if (namespace != null && !names.searchPath().contains(namespace)) {
+            return " " + Identifiers.quote(List.of(namespace, name));
+        }
+        return name.isEmpty() ? "" : " " + name;
     }
 
     /// A value is quoted unless it is a plain identifier. The values were checked, and have no quotes.

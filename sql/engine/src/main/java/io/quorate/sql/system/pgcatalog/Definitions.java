@@ -67,7 +67,10 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                 + IntStream.range(0, found.part().orders().size())
                         .mapToObj(i ->
                                 indexed(all.get(i), found.table(), pretty)
-                                        + collation(found.part().orders().get(i), all.get(i))
+                                        + (found.part().btreeClass(i).impliesCollation()
+                                                ? ""
+                                                : collation(
+                                                        found.part().orders().get(i), all.get(i)))
                                         + AccessMethods.classClause(
                                                 found.part(), i, all.get(i).type(), names)
                                         + found.part().orders().get(i).sql())

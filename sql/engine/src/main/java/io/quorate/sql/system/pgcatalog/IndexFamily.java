@@ -42,6 +42,7 @@ public final class IndexFamily {
     private final TypeTable types;
     private final Operators operators;
     private final Map<Long, Long> operatorClasses = new LinkedHashMap<>();
+    private final Map<String, Long> classesByName = new LinkedHashMap<>();
 
     public IndexFamily(TypeTable types, Operators operators) {
         this.types = types;
@@ -49,6 +50,7 @@ public final class IndexFamily {
         ExtensionTypes.ALL.forEach(
                 type -> operatorClasses.put((long) type.oid(), type.oid() + CLASS_OID_OFFSET));
         for (String[] row : Resources.table("operator-classes.tsv")) {
+            classesByName.put(row[1], Long.parseLong(row[0]));
             if (row[4].equals("t")) {
                 operatorClasses.put(Long.parseLong(row[3]), Long.parseLong(row[0]));
             }
@@ -163,7 +165,11 @@ public final class IndexFamily {
         List<OperatorClass> recorded = IndexTerms.classesOf(index);
         @Nullable Object[] oids = new Object[columns.size()];
         for (int i = 0; i < oids.length; i++) {
-            oids[i] = i < recorded.size() ? recorded.get(i).oid() : operatorClass(columns.get(i));
+            oids[i] =
+                    i < recorded.size()
+                            ? recorded.get(i).oid()
+                            : classesByName.getOrDefault(
+                                    index.btreeClass(i).name(), operatorClass(columns.get(i)));
         }
         return SqlArray.vector(SqlType.OID, oids);
     }

@@ -118,7 +118,13 @@ public final class RoleFamily {
                 rows.row()
                         .set("roleid", each.role())
                         .set("member", member.oid())
-                        .set("grantor", Oids.SUPERUSER)
+                        .set(
+                                "grantor",
+                                RoleDirectory.find(schema, each.grantor()) == null
+                                        ? Oids.SUPERUSER
+                                        : each.grantor())
+                        .set("inherit_option", member.inherits(each))
+                        .set("set_option", each.maySet())
                         .set("admin_option", each.admin());
             }
         }

@@ -164,7 +164,7 @@ public final class TriggerFamily {
 
     private static boolean mayChange(Principal reader, Securable table) {
         return reader.owns(table)
-                || Stream.of(RightsDescriptor.Right.values())
+                || RightsDescriptor.Kind.TABLE.rights().stream()
                         .anyMatch(right ->
                                 right != RightsDescriptor.Right.SELECT && reader.has(right, table));
     }

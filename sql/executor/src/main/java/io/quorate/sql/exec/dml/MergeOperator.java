@@ -32,7 +32,9 @@ public final class MergeOperator extends ChangeOperator {
     ///
     /// @param oldKey and `oldRow`: null for an insert
     /// @param newKey and `newRow`: null for a delete
+    /// @param source the row of the data source; empty without RETURNING
     private record Change(
+            @Nullable Object[] source,
             @Nullable ByteSlice oldKey,
             @Nullable Object @Nullable [] oldRow,
             @Nullable ByteSlice newKey,
@@ -44,7 +46,7 @@ public final class MergeOperator extends ChangeOperator {
     private @Nullable Triggers triggers;
 
     public MergeOperator(Operator input, PlanNode.Merge node, Frame frame) {
-        super(frame, null);
+        super(frame, node.returning());
         this.input = input;
         this.node = node;
         this.width = node.table().rows().table().columns().size();
@@ -139,23 +141,45 @@ public final class MergeOperator extends ChangeOperator {
             ByteSlice key = change.oldKey();
             @Nullable Object[] oldRow = change.oldRow();
             @Nullable Object[] newRow = change.newRow();
-            boolean isDone;
             if (key == null || oldRow == null) {
-                isDone = firing.insert(writer, Check.present(newRow, "it is an insert")) != null;
+                @Nullable Object[] row =
+                        firing.insert(writer, Check.present(newRow, "it is an insert"));
+                if (row != null) {
+                    // RETURNING takes only the table's oid from the key.
+                    done(change, node.returning() == null ? null : writer.newKey(row), row);
+                }
             } else if (newRow == null) {
-                isDone = firing.delete(writer, key, oldRow);
+                if (firing.delete(writer, key, oldRow)) {
+                    done(change, key, oldRow);
+                }
             } else {
-                isDone = firing.update(writer, key, oldRow, newRow) != null;
-            }
-            if (isDone) {
-                changed(Evaluator.NO_ROW);
+                Triggers.Updated updated = firing.update(writer, key, oldRow, newRow);
+                if (updated != null) {
+                    done(change, updated.key(), updated.row());
+                }
             }
         }
     }
 
-    /// As one row that can spill: both keys, the old row and the new row.
+    /// Counts a change, and evaluates RETURNING over the row that it wrote or deleted.
+    private void done(Change change, @Nullable ByteSlice key, @Nullable Object[] row) {
+        if (node.returning() == null) {
+            changed(Evaluator.NO_ROW);
+            return;
+        }
+        int first = change.source().length;
+        @Nullable Object[] all = Arrays.copyOf(change.source(), first + width + 2);
+        System.arraycopy(row, 0, all, first, width);
+        all[first + width] = key;
+        all[first + width + 1] =
+                change.oldKey() == null ? "INSERT" : change.newKey() == null ? "DELETE" : "UPDATE";
+        changed(all);
+    }
+
+    /// As one row that can spill: both keys, the old row, the new row and the source's.
     private @Nullable Object[] flatten(Change change) {
-        @Nullable Object[] flat = new Object[2 + 2 * width];
+        @Nullable Object[] flat = new Object[2 + 2 * width + change.source().length];
+        System.arraycopy(change.source(), 0, flat, 2 + 2 * width, change.source().length);
         flat[0] = change.oldKey();
         flat[1] = change.newKey();
         if (change.oldRow() != null) {
@@ -170,10 +194,11 @@ public final class MergeOperator extends ChangeOperator {
     private Change changeOf(@Nullable Object[] flat) {
         Cancellation.step();
         return new Change(
+                Arrays.copyOfRange(flat, 2 + 2 * width, flat.length),
                 (ByteSlice) flat[0],
                 flat[0] == null ? null : Arrays.copyOfRange(flat, 2, 2 + width),
                 (ByteSlice) flat[1],
-                flat[1] == null ? null : Arrays.copyOfRange(flat, 2 + width, flat.length));
+                flat[1] == null ? null : Arrays.copyOfRange(flat, 2 + width, 2 + 2 * width));
     }
 
     private PlanNode.@Nullable MergeBranch branchOf(@Nullable Object[] row) {
@@ -189,20 +214,24 @@ public final class MergeOperator extends ChangeOperator {
     /// Null for DO NOTHING.
     private @Nullable Change prepare(
             PlanNode.MergeAction action, @Nullable Object[] row, TableWriter writer) {
+        @Nullable Object[] source =
+                node.returning() == null
+                        ? Evaluator.NO_ROW
+                        : Arrays.copyOf(row, row.length - 1 - width);
         return switch (action) {
             case PlanNode.MergeAction.Nothing nothing -> null;
             case PlanNode.MergeAction.Delete delete ->
-                    new Change(keyOf(row), tableRow(row), null, null);
+                    new Change(source, keyOf(row), tableRow(row), null, null);
             case PlanNode.MergeAction.Insert insert -> {
                 @Nullable Object[] newRow = new Object[width];
                 for (int i = 0; i < width; i++) {
                     newRow[i] = frame().evaluate(insert.row().get(i), row);
                 }
                 if (triggers != null) {
-                    yield new Change(null, null, ByteSlice.EMPTY, newRow);
+                    yield new Change(source, null, null, ByteSlice.EMPTY, newRow);
                 }
                 writer.check(newRow);
-                yield new Change(null, null, writer.newKey(newRow), newRow);
+                yield new Change(source, null, null, writer.newKey(newRow), newRow);
             }
             case PlanNode.MergeAction.Update update -> {
                 @Nullable Object[] newRow = tableRow(row);
@@ -210,11 +239,11 @@ public final class MergeOperator extends ChangeOperator {
                     newRow[update.positions()[i]] = frame().evaluate(update.values().get(i), row);
                 }
                 if (triggers != null) {
-                    yield new Change(keyOf(row), tableRow(row), ByteSlice.EMPTY, newRow);
+                    yield new Change(source, keyOf(row), tableRow(row), ByteSlice.EMPTY, newRow);
                 }
                 ByteSlice newKey = writer.checkUpdate(keyOf(row), newRow);
                 writer.checkViews(newRow);
-                yield new Change(keyOf(row), tableRow(row), newKey, newRow);
+                yield new Change(source, keyOf(row), tableRow(row), newKey, newRow);
             }
         };
     }
@@ -274,8 +303,10 @@ public final class MergeOperator extends ChangeOperator {
                     writer.writeNew(
                             change.oldKey(), change.oldRow(), change.newKey(), change.newRow());
                 }
+                done(change, change.newKey(), change.newRow());
+            } else {
+                done(change, change.oldKey(), Check.present(change.oldRow(), "it is a delete"));
             }
-            changed(Evaluator.NO_ROW);
         }
     }
 }

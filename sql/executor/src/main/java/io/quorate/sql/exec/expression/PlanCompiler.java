@@ -244,7 +244,7 @@ public final class PlanCompiler {
     }
 
     private void merge(PlanNode.Merge merge) {
-        table(merge.table());
+        table(merge.table()).scalars(merge.returning());
         for (PlanNode.MergeBranch branch : merge.branches()) {
             scalar(branch.condition());
             switch (branch.action()) {
@@ -260,7 +260,7 @@ public final class PlanCompiler {
     private void mergeValues(PlanNode.Merge merge, Event event, List<Scalar> values) {
         scalars(values);
         if (BatchingRules.usesSessionState(values)
-                && BatchingRules.observesRows(merge.table(), event, null)) {
+                && BatchingRules.observesRows(merge.table(), event, merge.returning())) {
             rowByRow.add(merge);
         }
     }

@@ -29,6 +29,7 @@ public final class Aggregates {
         for (String name : List.of("bool_and", "every")) {
             folding(registry, name, (a, b) -> (Boolean) a && (Boolean) b);
         }
+        folding(registry, "any_value", (first, _) -> first);
         folding(registry, "bool_or", (a, b) -> (Boolean) a || (Boolean) b);
         bits(registry, "bit_and", (a, b) -> a & b, BitFunctions::and);
         bits(registry, "bit_or", (a, b) -> a | b, BitFunctions::or);
@@ -145,6 +146,11 @@ public final class Aggregates {
             if (value != null) {
                 state = state == null ? value : operator.apply(state, value);
             }
+        }
+
+        @Override
+        public @Nullable Object keptValue() {
+            return state;
         }
 
         @Override

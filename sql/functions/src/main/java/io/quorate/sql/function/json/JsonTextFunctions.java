@@ -4,13 +4,20 @@ import static io.quorate.sql.function.registry.Args.arrayAt;
 import static io.quorate.sql.function.registry.Args.longAt;
 import static io.quorate.sql.function.registry.Args.textAt;
 
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.sql.function.registry.Args;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.json.JsonFormat;
 import io.quorate.sql.json.JsonPaths;
 import io.quorate.sql.json.JsonPiece;
+import io.quorate.sql.json.JsonPredicate;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
+import io.quorate.sql.type.encoding.TypeBinary;
+import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -22,6 +29,9 @@ public final class JsonTextFunctions {
     private JsonTextFunctions() {}
 
     public static void register(Registry registry) {
+        registry.binding(
+                "pg_is_json",
+                signature -> (c, a) -> isJson(signature.argumentTypes().getFirst(), a));
         both(
                 registry,
                 "json_object_field",
@@ -180,5 +190,14 @@ public final class JsonTextFunctions {
                             asText ? value.unquoted() : value.text()));
         }
         return pairs.iterator();
+    }
+
+    private static boolean isJson(SqlType type, @Nullable Object[] arguments) {
+        Object value = Check.present(arguments[0], "the function is strict");
+        String text =
+                value instanceof ByteSlice bytes
+                        ? TypeBinary.utf8(bytes)
+                        : TypeText.encode(type, value, SessionFormat.DEFAULT);
+        return JsonPredicate.test(text, Args.textAt(arguments, 1), Args.booleanAt(arguments, 2));
     }
 }

@@ -40,6 +40,7 @@ import io.quorate.sql.function.system.EnumFunctions;
 import io.quorate.sql.function.system.Identifiers;
 import io.quorate.sql.function.system.InformationFunctions;
 import io.quorate.sql.function.system.ModifierFunctions;
+import io.quorate.sql.function.system.StatisticsFunctions;
 import io.quorate.sql.function.system.SystemFunctions;
 import io.quorate.sql.function.system.UuidFunctions;
 import io.quorate.sql.function.text.BytesFunctions;
@@ -104,6 +105,7 @@ final class Builtins {
         AnalysisFunctions.register(registry);
         SystemFunctions.register(registry);
         UuidFunctions.register(registry);
+        StatisticsFunctions.register(registry);
         CryptoFunctions.register(registry);
         InformationFunctions.register(registry);
         UnsignedFunctions.register(registry);

@@ -40,6 +40,7 @@ final class Tables {
         Map<Integer, Parameters> parameters = parameters();
         List<String[]> rows = new ArrayList<>(rows("functions.tsv"));
         rows.addAll(rows("further-functions.tsv"));
+        rows.addAll(rows("newer-functions.tsv"));
         rows.addAll(rows("enum-functions.tsv"));
         rows.addAll(rows("range-functions.tsv"));
         rows.addAll(rows("tsvector-functions.tsv"));
@@ -90,6 +91,7 @@ final class Tables {
         Map<Integer, Routine> aggregates = new LinkedHashMap<>();
         List<String[]> rows = new ArrayList<>(rows("aggregates.tsv"));
         rows.addAll(rows("ordered-set-aggregates.tsv"));
+        rows.addAll(rows("newer-aggregates.tsv"));
         rows.addAll(rows("enum-aggregates.tsv"));
         rows.addAll(rows("range-aggregates.tsv"));
         rows.addAll(rows("network-aggregates.tsv"));

@@ -4,20 +4,29 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.CallContext;
+import io.quorate.sql.function.datetime.DateTimeArithmetic;
 import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.type.datetime.Interval;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// The functions of the extension `uuid-ossp`, after RFC 9562.
+/// The UUID functions of PostgreSQL 18 and of the extension `uuid-ossp`, after RFC 9562.
 public final class UuidFunctions {
     /// From 1582-10-15 to 2000-01-01, in the 100 ns ticks of version 1.
     private static final long EPOCH_TICKS = 131_659_776_000_000_000L;
 
     private static final long TICKS_PER_MICRO = 10;
     private static final long MULTICAST_BIT = 1L << 40;
+
+    /// From 1970-01-01 to 2000-01-01.
+    private static final long EPOCH_MILLIS = 946_684_800_000L;
+
+    private static final int RFC_VARIANT = 2;
 
     private UuidFunctions() {}
 
@@ -30,6 +39,48 @@ public final class UuidFunctions {
         registry.function("uuid_ns_url", (c, a) -> namespace(1));
         registry.function("uuid_ns_oid", (c, a) -> namespace(2));
         registry.function("uuid_ns_x500", (c, a) -> namespace(4));
+        registry.function("uuidv7", (c, a) -> ordered(c, a.length == 0 ? null : (Interval) a[0]));
+        registry.function(
+                "uuid_extract_version",
+                (c, a) ->
+                        a[0] instanceof UUID id && id.variant() == RFC_VARIANT
+                                ? (Object) (long) id.version()
+                                : null);
+        registry.function(
+                "uuid_extract_timestamp",
+                (c, a) ->
+                        a[0] instanceof UUID id && id.variant() == RFC_VARIANT
+                                ? microsOf(id)
+                                : null);
+    }
+
+    /// Version 7: 48 bits of milliseconds, a counter of 12 bits, and 62 random bits.
+    private static UUID ordered(CallContext context, @Nullable Interval shift) {
+        long tick = context.nextClockTick();
+        long micros = (tick >> 12) * 1000;
+        if (shift != null) {
+            micros = DateTimeArithmetic.addZoned(micros, shift, context.format().zone());
+        }
+        long millis = Math.floorDiv(micros, 1000) + EPOCH_MILLIS;
+        if (millis >>> 48 != 0) {
+            throw new QuorateException(
+                    ErrorCode.DATETIME_FIELD_OVERFLOW, "timestamp out of range for UUID version 7");
+        }
+        return marked(7, millis << 16 | (tick & 0xfff), randomBits(context));
+    }
+
+    private static @Nullable Long microsOf(UUID id) {
+        return switch (id.version()) {
+            case 1 -> Math.floorDiv(id.timestamp() - EPOCH_TICKS, TICKS_PER_MICRO);
+            case 7 -> ((id.getMostSignificantBits() >>> 16) - EPOCH_MILLIS) * 1000;
+            default -> null;
+        };
+    }
+
+    private static long randomBits(CallContext context) {
+        byte[] bits = new byte[Long.BYTES];
+        context.random().nextSecret(bits);
+        return new ByteReader(ByteSlice.wrap(bits)).getLong();
     }
 
     private static UUID namespace(int number) {
@@ -40,10 +91,9 @@ public final class UuidFunctions {
     /// multicast bit says that the node is not a MAC address.
     private static UUID ofTime(CallContext context) {
         long ticks = EPOCH_TICKS + context.clockMicros() * TICKS_PER_MICRO;
-        byte[] random = new byte[Long.BYTES];
-        context.random().nextSecret(random);
+
         long high = ticks << 32 | (ticks >>> 32 & 0xffff) << 16 | (ticks >>> 48 & 0x0fff);
-        return marked(1, high, new ByteReader(ByteSlice.wrap(random)).getLong() | MULTICAST_BIT);
+        return marked(1, high, randomBits(context) | MULTICAST_BIT);
     }
 
     private static UUID ofName(int version, String algorithm, @Nullable Object[] arguments) {

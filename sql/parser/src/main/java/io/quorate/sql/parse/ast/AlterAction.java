@@ -77,6 +77,8 @@ public sealed interface AlterAction extends Node {
 
     record SetTablespace(Name tablespace, int position) implements AlterAction {}
 
+    record ClusterOn(Name index, int position) implements AlterAction {}
+
     /// `SET LOGGED`, `SET UNLOGGED`.
     record SetLogged(boolean logged, int position) implements AlterAction {}
 
@@ -158,6 +160,6 @@ public sealed interface AlterAction extends Node {
     record SetReplicaIdentity(String kind, @Nullable Name index, int position)
             implements AlterAction {}
 
-    /// An action of PostgreSQL that is recognised by its words only: rules, clustering.
+    /// An action of PostgreSQL that is recognised by its words only, such as those on rules.
     record Unsupported(String action, int position) implements AlterAction {}
 }

@@ -38,6 +38,13 @@ public sealed interface Condition extends Expression {
     record IsDistinct(Expression left, Expression right, boolean negated, int position)
             implements Condition {}
 
+    /// `x IS [NOT] JSON [kind] [WITH UNIQUE KEYS]`.
+    ///
+    /// @param kind `value`, `scalar`, `array` or `object`
+    record IsJson(
+            Expression operand, String kind, boolean uniqueKeys, boolean negated, int position)
+            implements Condition {}
+
     /// `x IS [NOT] DOCUMENT`.
     record IsDocument(Expression operand, boolean negated, int position) implements Condition {}
 

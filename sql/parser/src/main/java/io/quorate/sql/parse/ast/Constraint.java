@@ -11,6 +11,22 @@ public sealed interface Constraint extends Node {
 
     record NotNull(@Nullable Name name, int position) implements Constraint {}
 
+    /// The forms of NOT NULL that PostgreSQL 18 adds: as a table constraint, NO INHERIT and NOT VALID.
+    ///
+    /// @param column null where it stands at its column
+    record NotNullOn(
+            @Nullable Name name,
+            @Nullable Name column,
+            boolean noInherit,
+            boolean notValid,
+            int position)
+            implements Constraint {}
+
+    /// A clause that restricts no row, and is not kept.
+    ///
+    /// @param subject what the notice calls it
+    record WithoutEffect(@Nullable Name name, String subject, int position) implements Constraint {}
+
     /// `NULL`: allowed, the default.
     record Null(@Nullable Name name, int position) implements Constraint {}
 
@@ -68,8 +84,9 @@ public sealed interface Constraint extends Node {
         }
     }
 
-    /// `GENERATED ALWAYS AS (…) STORED`.
-    record Generated(@Nullable Name name, Expression value, int position) implements Constraint {}
+    /// `GENERATED ALWAYS AS (…) [STORED | VIRTUAL]`.
+    record Generated(@Nullable Name name, Expression value, boolean isVirtual, int position)
+            implements Constraint {}
 
     /// `GENERATED {ALWAYS|BY DEFAULT} AS IDENTITY [(…)]`.
     record Identity(@Nullable Name name, boolean always, List<SequenceOption> options, int position)
@@ -147,6 +164,9 @@ public sealed interface Constraint extends Node {
 
         /// `RESTART [WITH n]`.
         record Restart(@Nullable String value, int position) implements SequenceOption {}
+
+        /// LOGGED or UNLOGGED, as pg_dump writes for identity columns.
+        record Logging(int position) implements SequenceOption {}
 
         /// `SEQUENCE NAME name`, as pg_dump writes for identity columns.
         record SequenceName(QualifiedName name, int position) implements SequenceOption {}

@@ -86,10 +86,12 @@ public sealed interface DataStatement extends Statement {
             TableExpression source,
             Expression on,
             List<MergeWhen> branches,
+            List<Query.SelectItem> returning,
             int position)
             implements DataStatement {
         public Merge {
             branches = List.copyOf(branches);
+            returning = List.copyOf(returning);
         }
     }
 

@@ -338,6 +338,32 @@ public sealed interface ObjectStatement extends Statement {
     record OnRoutines(RoutineCommand command, int position) implements ObjectStatement {}
 
     /// `CREATE EXTENSION [IF NOT EXISTS] name …`.
+    /// A statement that only tunes PostgreSQL's planner or files: CLUSTER, and those on extended statistics and on the
+    /// tablespace of many tables.
+    ///
+    /// @param command its tag
+    /// @param keys expressions over `table`
+    /// @param index one of `table`
+    record Tuning(
+            String command,
+            @Nullable QualifiedName table,
+            List<Expression> keys,
+            @Nullable Name index,
+            int position)
+            implements ObjectStatement {
+        public Tuning {
+            keys = List.copyOf(keys);
+        }
+
+        public Tuning(String command, int position) {
+            this(command, null, List.of(), null, position);
+        }
+    }
+
+    /// `ALTER EXTENSION name UPDATE [TO version]`.
+    record UpdateExtension(Name name, @Nullable String version, int position)
+            implements ObjectStatement {}
+
     record CreateExtension(boolean ifNotExists, Name name, List<Option> options, int position)
             implements ObjectStatement {
         public CreateExtension {

@@ -64,17 +64,19 @@ public sealed interface RoleStatement extends Statement {
     }
 
     /// GRANT and REVOKE of membership in roles.
+    ///
+    /// @param options `admin`, `inherit` and `set`. `REVOKE … OPTION FOR` has that option as false
     record GrantRoles(
             boolean revoke,
             List<Name> roles,
             List<Name> grantees,
-            boolean withAdminOption,
-            boolean optionOnly,
+            List<Option> options,
             boolean cascade,
             @Nullable Name grantor,
             int position)
             implements RoleStatement {
         public GrantRoles {
+            options = List.copyOf(options);
             roles = List.copyOf(roles);
             grantees = List.copyOf(grantees);
         }

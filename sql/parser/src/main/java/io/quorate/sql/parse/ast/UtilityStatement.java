@@ -120,10 +120,8 @@ public sealed interface UtilityStatement extends Statement {
         }
     }
 
-    /// REINDEX and CLUSTER.
-    ///
-    /// @param name null for all
-    record Rebuild(String command, boolean concurrently, @Nullable QualifiedName name, int position)
+    /// REINDEX.
+    record Rebuild(String command, boolean concurrently, QualifiedName name, int position)
             implements UtilityStatement {}
 
     /// ADMIN CHECK TABLE.

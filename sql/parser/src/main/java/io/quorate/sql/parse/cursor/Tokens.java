@@ -107,6 +107,10 @@ public final class Tokens {
         return source.substring(start, end);
     }
 
+    public String source() {
+        return source;
+    }
+
     /// Where a literal begins in the text of a client, or [Expression#NOT_SENT].
     public int sentStart(Token token) {
         return isSent ? token.start() : Expression.NOT_SENT;

@@ -78,6 +78,7 @@ final class DataPrinter {
         out.queries.table(merge.source());
         out.clause("ON", merge.on());
         merge.branches().forEach(this::mergeWhen);
+        returning(merge.returning());
     }
 
     private void mergeWhen(MergeWhen when) {

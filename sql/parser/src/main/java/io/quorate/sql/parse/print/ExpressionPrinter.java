@@ -294,6 +294,11 @@ final class ExpressionPrinter {
             case Condition.IsNull is -> is(is.operand(), is.negated(), "NULL");
             case Condition.IsTruth is -> is(is.operand(), is.negated(), is.truth().name());
             case Condition.IsDocument is -> is(is.operand(), is.negated(), "DOCUMENT");
+            case Condition.IsJson is -> {
+                is(is.operand(), is.negated(), "JSON");
+                out.add(is.kind().equals("value") ? "" : " " + is.kind().toUpperCase(Locale.ROOT));
+                out.add(is.uniqueKeys() ? " WITH UNIQUE KEYS" : "");
+            }
             case Condition.IsNormalized is -> {
                 String form = is.form() == null ? "" : is.form().toUpperCase(Locale.ROOT) + " ";
                 is(is.operand(), is.negated(), form + "NORMALIZED");

@@ -160,6 +160,26 @@ class LogicalReplicationTest {
     }
 
     @Test
+    void generatedColumnsAreStreamedOnRequest() throws SQLException {
+        try (Connection writer = open();
+                Connection consumer = replicate(1, "quorate")) {
+            Rows.execute(
+                    writer,
+                    "CREATE TABLE t (id int, twice int GENERATED ALWAYS AS (id * 2) STORED); CREATE PUBLICATION p FOR TABLE t",
+                    "SELECT pg_create_logical_replication_slot('generated', 'pgoutput')");
+            try (PGReplicationStream stream = start(consumer, "generated")) {
+                Rows.execute(
+                        writer,
+                        "INSERT INTO t VALUES (1)",
+                        "ALTER PUBLICATION p SET (publish_generated_columns = stored)",
+                        "INSERT INTO t VALUES (2)");
+                assertThat(nextTransaction(stream)).contains("I t N[1]");
+                assertThat(nextTransaction(stream)).contains("I t N[2, 4]");
+            }
+        }
+    }
+
+    @Test
     void onlyPublishedTablesOfADatabaseWithASlotAreLogged() throws SQLException {
         try (Connection writer = open()) {
             Rows.execute(

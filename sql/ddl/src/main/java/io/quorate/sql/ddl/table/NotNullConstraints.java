@@ -1,0 +1,83 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.parse.ast.AlterAction;
+import io.quorate.sql.parse.ast.Condition;
+import io.quorate.sql.parse.ast.Constraint;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.TableStatement;
+import io.quorate.sql.parse.ast.TableStatement.ColumnDefinition;
+import io.quorate.sql.parse.ast.build.Expressions;
+import io.quorate.sql.parse.ast.build.Trees;
+import org.jspecify.annotations.Nullable;
+
+/// Rewrites the NOT NULL constraints of PostgreSQL 18. A column's flag has no name, and holds for all rows and all
+/// inheritors, so a constraint that is NOT VALID or NO INHERIT becomes a CHECK.
+public record NotNullConstraints(DdlSession session) {
+    /// Leaves only the valid, inherited table constraints of CREATE TABLE, which [TableBuilder] applies.
+    public TableStatement rewrite(TableStatement statement) {
+        return (TableStatement) Trees.mapChildren(statement, part -> rewrite(part, null));
+    }
+
+    /// @param column whose definition holds the node
+    private Node rewrite(Node node, @Nullable Name column) {
+        return switch (node) {
+            case AlterAction.AddConstraint(Constraint.NotNullOn written, int position)
+                    when !needsCheck(written) -> {
+                noteName(written);
+                yield new AlterAction.SetNotNull(columnOf(written), position);
+            }
+            case AlterAction.AddConstraint _,
+                    AlterAction.AddColumn _,
+                    TableStatement.TableConstraint _ ->
+                    Trees.mapChildren(node, part -> rewrite(part, null));
+            case ColumnDefinition definition ->
+                    Trees.mapChildren(node, part -> rewrite(part, definition.name()));
+            case Constraint.NotNullOn written when needsCheck(written) ->
+                    asCheck(written, column == null ? columnOf(written) : column);
+            case Constraint.NotNullOn written -> {
+                noteName(written);
+                yield written;
+            }
+            default -> node;
+        };
+    }
+
+    static Name columnOf(Constraint.NotNullOn ofTable) {
+        return Check.present(ofTable.column(), "a table constraint names its column");
+    }
+
+    private static boolean needsCheck(Constraint.NotNullOn written) {
+        return written.notValid() || written.noInherit();
+    }
+
+    private void noteName(Constraint.NotNullOn written) {
+        Name name = written.name();
+        if (name != null) {
+            session.notice(
+                    "01000", "the name of NOT NULL constraint \"" + name.text() + "\" is not kept");
+        }
+    }
+
+    /// IS NOT NULL would also reject a composite value with a null field.
+    private Constraint asCheck(Constraint.NotNullOn written, Name column) {
+        session.notice(
+                "01000",
+                "NOT NULL on column \"%s\" is %s, and so becomes a CHECK constraint"
+                        .formatted(column.text(), written.notValid() ? "NOT VALID" : "NO INHERIT"));
+        int position = written.position();
+        return new Constraint.Check(
+                written.name(),
+                new Condition.IsDistinct(
+                        Expressions.column(column.text()),
+                        new Expression.NullLiteral(position),
+                        false,
+                        position),
+                written.noInherit(),
+                written.notValid(),
+                position);
+    }
+}
