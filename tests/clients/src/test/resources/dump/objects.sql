@@ -252,3 +252,11 @@ CREATE TRIGGER analyzed_words BEFORE INSERT OR UPDATE ON analyzed
     FOR EACH ROW EXECUTE FUNCTION tsvector_update_trigger(words, 'pg_catalog.english', body);
 CREATE INDEX ON analyzed USING gin (to_tsvector('english', body));
 INSERT INTO analyzed VALUES ('Les chevaux and Häuser');
+
+CREATE EXTENSION ltree WITH SCHEMA sales;
+CREATE TABLE place (
+    path sales.ltree PRIMARY KEY CHECK (path OPERATOR(sales.~) 'eu.*' AND sales.nlevel(path) < 9),
+    others sales.ltree[], wanted sales.lquery, words sales.ltxtquery, floor int, open tstzrange, net inet);
+CREATE INDEX ON place USING gist (path sales.gist_ltree_ops (siglen = 16), others);
+CREATE INDEX ON place USING gist (floor, open, net inet_ops);
+INSERT INTO place VALUES ('eu.fr', '{a.b,""}', '!a|b@{1,}.*', 'a & !(b | c*)', 1, '[2020-01-01 00:00+00,)', '10.0.0.0/8');

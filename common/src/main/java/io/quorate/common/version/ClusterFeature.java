@@ -81,6 +81,7 @@ public enum ClusterFeature {
     REPLICATION_STATISTICS(4, "a report on a replication connection"),
     USAGE_COUNTERS(4, "a usage counter"),
     TRANSACTION_SNAPSHOTS(4, "a snapshot of transaction ids"),
+    GIST_CLASSES(4, "a GiST index on this type"),
     STORE_LAG(4, "the lag of a store"),
     ;
 

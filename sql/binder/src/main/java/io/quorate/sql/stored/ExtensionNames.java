@@ -15,13 +15,12 @@ import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeKind;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Qualifies calls whose extension bound SQL does not name, for a reader whose search path lacks its schema, as that of
-/// `pg_dump` does: the operators and functions of `citext`, and the equality of `hstore` in IN. PostgreSQL would otherwise
+/// `pg_dump` does: the operators and functions of `citext`, and those of `hstore` and `ltree` in IN and BETWEEN. PostgreSQL would otherwise
 /// compare `citext` as `text`, with case, and find no operator for `hstore`.
 final class ExtensionNames {
     /// The oids of the functions, operators and aggregates of `citext` follow that of its array type, up to this one.
@@ -90,10 +89,15 @@ final class ExtensionNames {
         if (comparison == null ? callsCitext(stored) : isCitext(comparison)) {
             return schema.type(SqlType.CITEXT.oid());
         }
-        return comparison != null
-                        && AvailableExtension.owning(comparison.oid()) == AvailableExtension.HSTORE
-                ? schema.type(ExtensionTypes.HSTORE.oid())
-                : null;
+        if (stored instanceof BinaryOperator binary
+                && isHalfOfBetween(binary, ExtensionTypes.LTREE)) {
+            return schema.type(ExtensionTypes.LTREE.oid());
+        }
+        return switch (comparison == null ? null : AvailableExtension.owning(comparison.oid())) {
+            case HSTORE -> schema.type(ExtensionTypes.HSTORE.oid());
+            case LTREE -> schema.type(ExtensionTypes.LTREE.oid());
+            case null, default -> null;
+        };
     }
 
     /// The one operator of IN, ANY or ALL; null for any other node.
@@ -115,16 +119,13 @@ final class ExtensionNames {
         if (stored instanceof FunctionCall call
                 && AGGREGATES.contains(call.name().last())
                 && call.arguments().size() == 1) {
-            return isCitext(call.arguments().getFirst().value());
+            return hasType(call.arguments().getFirst().value(), SqlType.CITEXT);
         }
         return switch (resolution.values.get(stored)) {
             case Expr.Call call -> isCitext(call.callee()) && BoundSql.read(stored) == null;
-            // The halves of BETWEEN were not bound as such.
             case null, default ->
                     stored instanceof BinaryOperator binary
-                            && RANGE_OPERATORS.contains(binary.operator().symbol())
-                            && isCitext(binary.left())
-                            && isCitext(binary.right());
+                            && isHalfOfBetween(binary, SqlType.CITEXT);
         };
     }
 
@@ -132,8 +133,15 @@ final class ExtensionNames {
         return callee.oid() > SqlType.CITEXT.arrayOid() && callee.oid() <= LAST_OID;
     }
 
-    private boolean isCitext(Expression operand) {
+    /// The halves of BETWEEN were not bound as calls.
+    private boolean isHalfOfBetween(BinaryOperator binary, SqlType type) {
+        return RANGE_OPERATORS.contains(binary.operator().symbol())
+                && hasType(binary.left(), type)
+                && hasType(binary.right(), type);
+    }
+
+    private boolean hasType(Expression operand, SqlType type) {
         Expr value = resolution.values.get(operand);
-        return value != null && value.type().kind() == TypeKind.CITEXT;
+        return value != null && value.type().sameTypeAs(type);
     }
 }

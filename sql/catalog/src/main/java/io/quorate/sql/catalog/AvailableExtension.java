@@ -97,6 +97,53 @@ public enum AvailableExtension {
                     "hstore_hash",
                     "hstore_hash_extended",
                     "hstore_send")),
+    LTREE(
+            "ltree",
+            "1.2",
+            "data type for hierarchical tree-like structures",
+            Set.of(
+                    "ltree_eq",
+                    "ltree_ne",
+                    "ltree_lt",
+                    "ltree_le",
+                    "ltree_gt",
+                    "ltree_ge",
+                    "ltree_cmp",
+                    "nlevel",
+                    "text2ltree",
+                    "ltree2text",
+                    "subltree",
+                    "subpath",
+                    "index",
+                    "lca",
+                    "ltree_addltree",
+                    "ltree_addtext",
+                    "ltree_textadd",
+                    "ltree_send",
+                    "lquery_send",
+                    "ltxtq_send",
+                    "ltree_isparent",
+                    "ltree_risparent",
+                    "ltq_regex",
+                    "ltq_rregex",
+                    "lt_q_regex",
+                    "lt_q_rregex",
+                    "ltxtq_exec",
+                    "ltxtq_rexec",
+                    "_ltree_isparent",
+                    "_ltree_risparent",
+                    "_ltq_regex",
+                    "_ltq_rregex",
+                    "_lt_q_regex",
+                    "_lt_q_rregex",
+                    "_ltxtq_exec",
+                    "_ltxtq_rexec",
+                    "_ltree_r_isparent",
+                    "_ltree_r_risparent",
+                    "_ltree_extract_isparent",
+                    "_ltree_extract_risparent",
+                    "_ltq_extract_regex",
+                    "_ltxtq_extract_exec")),
     PG_TRGM(
             "pg_trgm",
             "1.6",
@@ -131,7 +178,8 @@ public enum AvailableExtension {
 
     private static final int PG_TRGM_OIDS = 14_100;
     private static final int UNACCENT_OIDS = 14_150;
-    private static final int OIDS_END = 14_200;
+    private static final int LTREE_OIDS = 14_200;
+    private static final int OIDS_END = 14_400;
 
     public static final int UNACCENT_TEMPLATE_OID = 14_153;
 
@@ -186,7 +234,9 @@ public enum AvailableExtension {
             Schema schema, Predicate<SqlType> isWanted) {
         for (SqlType type : ExtensionTypes.ALL) {
             DatabaseDescriptor.Extension extension =
-                    isWanted.test(type) ? schema.database().extension(type.name()) : null;
+                    isWanted.test(type)
+                            ? schema.database().extension(ExtensionTypes.extensionOf(type))
+                            : null;
             if (extension != null) {
                 return new TypeDescriptor.ExtensionType(
                         type, schemaOf(extension, schema), extension);
@@ -209,6 +259,9 @@ public enum AvailableExtension {
         if (oid < HSTORE_OIDS || oid >= OIDS_END) {
             return null;
         }
+        if (oid >= LTREE_OIDS) {
+            return LTREE;
+        }
         return oid < PG_TRGM_OIDS ? HSTORE : oid < UNACCENT_OIDS ? PG_TRGM : UNACCENT;
     }
 
@@ -220,7 +273,8 @@ public enum AvailableExtension {
 
     /// Whether an extension with operators is installed in that schema.
     public static boolean hasOperators(String namespace, Schema schema) {
-        return Stream.of(CITEXT, HSTORE, PG_TRGM).anyMatch(each -> each.isIn(namespace, schema));
+        return Stream.of(CITEXT, HSTORE, LTREE, PG_TRGM)
+                .anyMatch(each -> each.isIn(namespace, schema));
     }
 
     /// Whether it is installed in that schema.

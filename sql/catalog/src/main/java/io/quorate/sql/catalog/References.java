@@ -197,7 +197,7 @@ public final class References {
     private void ofExtension(DatabaseDescriptor.Extension extension) {
         on(extension.address(), CommentTarget.NAMESPACE, extension.namespace());
         for (SqlType type : ExtensionTypes.ALL) {
-            if (type.name().equals(extension.name())) {
+            if (ExtensionTypes.extensionOf(type).equals(extension.name())) {
                 ofMember(address(CommentTarget.TYPE, type.oid()), extension);
                 add(
                         address(CommentTarget.TYPE, type.arrayOid()),

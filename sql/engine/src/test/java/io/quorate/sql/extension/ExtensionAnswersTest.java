@@ -47,7 +47,7 @@ final class ExtensionAnswersTest {
         try (PostgresServer server = found.get();
                 Answer.Source postgres = server.connect();
                 Answer.Source quorate = new QuorateSource(new LoneNode().engine())) {
-            for (String extension : List.of("hstore", "pg_trgm", "unaccent")) {
+            for (String extension : List.of("hstore", "ltree", "pg_trgm", "unaccent")) {
                 assertThat(postgres.ask("CREATE EXTENSION " + extension))
                         .isInstanceOf(Answer.Rows.class);
                 assertThat(quorate.ask("CREATE EXTENSION " + extension))
@@ -60,6 +60,13 @@ final class ExtensionAnswersTest {
                 if (expected instanceof Answer.Rows rows && actual instanceof Answer.Rows ours) {
                     assertThat(ours.rows()).as(shown).containsExactlyElementsOf(rows.rows());
                     assertThat(ours.types()).as(shown).isEqualTo(rows.types());
+                } else if (!query.contains("hstore")
+                        && expected instanceof Answer.Failure failure) {
+                    assertThat(failure.sqlState()).as(shown).isIn("42601", "22023", "54000");
+                    assertThat(actual)
+                            .as(shown)
+                            .asString()
+                            .startsWith("ERROR " + failure.sqlState());
                 } else {
                     // Only the syntax of an hstore may be invalid. PostgreSQL 15 has no code for
                     // that.
@@ -68,6 +75,27 @@ final class ExtensionAnswersTest {
                 }
             }
         }
+    }
+
+    private static List<String> ltreeQueries(Chance chance) {
+        LtreeInputs in = new LtreeInputs(chance);
+        return List.of(
+                """
+                SELECT a::text, q::text, x::text, ltree_send(a), lquery_send(q), ltxtq_send(x), a < b, a = b, a @> b, a <@ b,
+                  a ~ q, q ^~ b, a ? ARRAY[q, 'a'], a @ x, x @ b, (a || b)::text, nlevel(a), index(a || b, b), index(a, b, -2),
+                  lca(a, b)::text, lca(s)::text, s @> a, s <@ a, a @> s, a <@ s, s ~ q, s @ x, (s ?@> a)::text, (s ?<@ a)::text,
+                  (s ?~ q)::text, (s ?@ x)::text
+                FROM (VALUES ('%s'::ltree, '%s'::ltree, '%s'::ltree[], '%s'::lquery, '%s'::ltxtquery)) t (a, b, s, q, x)
+                """
+                        .formatted(in.path(), in.path(), in.paths(), in.lquery(), in.ltxtquery()),
+                "SELECT '%s'::%s::text"
+                        .formatted(in.syntax(), chance.oneOf("ltree", "lquery", "ltxtquery")),
+                "SELECT %s('%s', %d, %d)::text"
+                        .formatted(
+                                chance.oneOf("subpath", "subltree"),
+                                in.path(),
+                                chance.below(8) - 4,
+                                chance.below(7) - 2));
     }
 
     private static List<String> queries() {
@@ -82,6 +110,7 @@ final class ExtensionAnswersTest {
                         + CHARACTERS
                         + " AND i NOT IN (42955, 42972) GROUP BY 1 ORDER BY 1");
         for (int round = 0; round < ROUNDS; round++) {
+            queries.addAll(ltreeQueries(new Chance(SEED, round)));
             ExtensionInputs inputs = new ExtensionInputs(new Chance(SEED, round));
             queries.add(
                     SIMILARITIES

@@ -4,22 +4,38 @@ import java.util.List;
 
 /// The types that extensions provide. PostgreSQL has no fixed oids for them; these are stored in descriptors.
 public final class ExtensionTypes {
-    public static final SqlType HSTORE =
-            new SqlType(
-                    13_710,
-                    "hstore",
-                    TypeKind.CUSTOM,
-                    TypeCategory.USER,
-                    false,
-                    -1,
-                    13_711,
-                    null,
-                    Typmods.NONE);
+    public static final SqlType HSTORE = custom(13_710, "hstore");
+    public static final SqlType LTREE = custom(14_200, "ltree");
+    public static final SqlType LQUERY = custom(14_203, "lquery");
+    public static final SqlType LTXTQUERY = custom(14_206, "ltxtquery");
 
-    /// Each has the name of its extension.
-    public static final List<SqlType> ALL = List.of(SqlType.CITEXT, HSTORE);
+    public static final List<SqlType> ALL =
+            List.of(SqlType.CITEXT, HSTORE, LTREE, LQUERY, LTXTQUERY);
 
     private ExtensionTypes() {}
+
+    private static SqlType custom(int oid, String name) {
+        return new SqlType(
+                oid,
+                name,
+                TypeKind.CUSTOM,
+                TypeCategory.USER,
+                false,
+                -1,
+                oid + 1,
+                null,
+                Typmods.NONE);
+    }
+
+    /// The name of the extension that provides one of these types.
+    public static String extensionOf(SqlType type) {
+        return isLtreeQuery(type) ? LTREE.name() : type.name();
+    }
+
+    /// Such a type has neither equality nor order.
+    public static boolean isLtreeQuery(SqlType type) {
+        return type.sameTypeAs(LQUERY) || type.sameTypeAs(LTXTQUERY);
+    }
 
     public static boolean has(long oid) {
         return ALL.stream().anyMatch(type -> type.oid() == oid);

@@ -83,6 +83,39 @@ class InvertedKeysReadTest {
     }
 
     @Test
+    void gistIndexesReadInProportionToTheMatches() throws SQLException {
+        execute(
+                connection,
+                """
+                CREATE EXTENSION IF NOT EXISTS ltree;
+                CREATE EXTENSION IF NOT EXISTS btree_gist;
+                CREATE TABLE lease AS SELECT id % 200 AS room, '10.0.0.0'::inet + id AS host,
+                    tsrange(day, CASE WHEN id < 1900 THEN day + '2 days' END) AS during,
+                    text2ltree(concat('top.', id % 10, '.', id / 10 % 10, '.n', id)) AS path
+                FROM generate_series(1, 2000) id, LATERAL (SELECT '2020-01-01'::timestamp + id * interval '1 day' AS day) d
+                """,
+                "CREATE INDEX ON lease USING gist (room, during, host inet_ops, path)",
+                "ANALYZE lease");
+        for (String condition :
+                List.of(
+                        "room = 7",
+                        "during @> '2021-01-01'::timestamp",
+                        "during && '[2021-01-01,2021-01-09)'",
+                        "room = 7 AND during && '[2020-01-01,2020-01-20)'",
+                        "host << '10.0.1.0/28'",
+                        "host >>= '10.0.1.1'",
+                        "path <@ 'top.3.4'",
+                        "path @> 'top.7.0.n7.x'",
+                        "path ~ 'top.3.4.*{1}'",
+                        "path ~ '*.n77'",
+                        "path @ 'n77* & !x'")) {
+            String sql = "SELECT * FROM lease WHERE " + condition;
+            assertThat(query(connection, sql)).as(sql).isNotEmpty();
+            assertThat(keysRead(sql)).as(sql).isLessThanOrEqualTo(100);
+        }
+    }
+
+    @Test
     void aJoinLooksUpEachOuterRow() throws SQLException {
         String sql = "SELECT b.id FROM doc a JOIN doc b ON b.tags @> a.tags WHERE a.id IN (1, 2)";
         assertThat(query(connection, sql)).hasSize(20);

@@ -17,6 +17,7 @@ import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.type.ExtensionTypes;
+import io.quorate.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,11 +65,13 @@ public final class Extensions {
                                         namespace == null ? session.creationSchema() : namespace,
                                         changes.known()));
         changes.requireKnownEverywhere(available);
-        if (ExtensionTypes.ALL.stream().anyMatch(type -> type.name().equals(name))) {
-            UserTypes.free(
-                    new QualifiedName(List.of(name), 0),
-                    AvailableExtension.schemaOf(extension, changes.known()),
-                    changes.known());
+        for (SqlType type : ExtensionTypes.ALL) {
+            if (ExtensionTypes.extensionOf(type).equals(name)) {
+                UserTypes.free(
+                        new QualifiedName(List.of(type.name()), 0),
+                        AvailableExtension.schemaOf(extension, changes.known()),
+                        changes.known());
+            }
         }
         changes.put(extension);
         long owner = session.principal().oid();

@@ -486,6 +486,10 @@ public final class SchemaTransaction {
         ClusterFeature.NULLS_NOT_DISTINCT.require(manager.env());
     }
 
+    public void requireGistClasses() {
+        ClusterFeature.GIST_CLASSES.require(manager.env());
+    }
+
     public void requireIndexAttributes() {
         ClusterFeature.INDEX_ATTRIBUTES.require(manager.env());
     }

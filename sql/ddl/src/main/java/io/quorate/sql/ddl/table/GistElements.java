@@ -61,11 +61,12 @@ final class GistElements {
         if (found != null && InstalledClasses.has(found, schema)) {
             return found;
         }
-        if (OperatorClasses.all().stream()
-                .anyMatch(each ->
-                        each.method().equals(OperatorClass.GIST)
-                                && each.isDefault()
-                                && each.inputType().sameTypeAs(type))) {
+        if (found == null
+                && OperatorClasses.all().stream()
+                        .anyMatch(each ->
+                                each.method().equals(OperatorClass.GIST)
+                                        && each.isDefault()
+                                        && each.inputType().sameTypeAs(type))) {
             throw DdlErrors.unsupported("EXCLUDE USING gist on " + type.format(), 0);
         }
         throw new QuorateException(
@@ -79,7 +80,8 @@ final class GistElements {
 
     private static void requireAccepts(QualifiedName named, SqlType type, Schema schema) {
         String name = named.last();
-        if (name.equals("inet_ops") || OperatorClasses.named(OperatorClass.GIST, name) != null) {
+        if (OperatorClasses.named(OperatorClass.GIST, name) != null
+                && GistClass.ALL.stream().noneMatch(each -> each.name().equals(name))) {
             throw DdlErrors.unsupported(
                     "operator class \"" + name + "\" in EXCLUDE", named.position());
         }

@@ -17,6 +17,13 @@ final class IndexOptions {
             Set.of("true", "false", "t", "f", "yes", "no", "y", "n", "on", "off", "1", "0");
 
     private static final int SIGNATURE_BYTES_MAX = 2_024;
+    private static final Set<String> SIGNATURE_CLASSES =
+            Set.of(
+                    "tsvector_ops",
+                    "gist_trgm_ops",
+                    "gist_hstore_ops",
+                    "gist_ltree_ops",
+                    "gist__ltree_ops");
 
     private IndexOptions() {}
 
@@ -29,7 +36,9 @@ final class IndexOptions {
     }
 
     static List<String> ofClass(OperatorClass operatorClass, List<Option> options) {
-        if (!options.isEmpty() && operatorClass.method().equals(OperatorClass.GIN)) {
+        if (!options.isEmpty()
+                && (operatorClass.method().equals(OperatorClass.GIN)
+                        || !SIGNATURE_CLASSES.contains(operatorClass.name()))) {
             throw invalid("operator class " + operatorClass.name() + " has no options");
         }
         return checked(options, Set.of("siglen"));

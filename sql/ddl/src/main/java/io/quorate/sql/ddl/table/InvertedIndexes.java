@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.inverted.opclass.OperatorClasses;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -25,10 +26,13 @@ import io.quorate.sql.type.cast.Casts;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// What `USING gin` and `USING gist` add to an index: the choice and the checks of its operator classes.
 public final class InvertedIndexes {
     private static final int COLUMNS_MAX = 32;
+    private static final Set<String> GIST_CLASSES_OF_VERSION_3 =
+            Set.of("tsvector_ops", "gist_trgm_ops", "gist_hstore_ops");
 
     private InvertedIndexes() {}
 
@@ -76,7 +80,7 @@ public final class InvertedIndexes {
                     written == null
                             ? defaultClass(method, type, session.changes().known())
                             : named(method, written, session);
-            requireAccepts(chosen, type);
+            requireAccepts(chosen, type, session.changes());
             classes.add(
                     new ColumnClass(
                             chosen.name(),
@@ -93,7 +97,11 @@ public final class InvertedIndexes {
 
     /// An index after its columns have changed their types. A default class follows the type; any other must accept it.
     static IndexDescriptor retyped(
-            IndexDescriptor index, TableDescriptor before, TableDescriptor after, Schema schema) {
+            IndexDescriptor index,
+            TableDescriptor before,
+            TableDescriptor after,
+            SchemaTransaction changes) {
+        Schema schema = changes.known();
         IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
         if (inverted == null) {
             return index;
@@ -110,7 +118,7 @@ public final class InvertedIndexes {
                 chosen = defaultClass(inverted.method(), type, schema);
                 classes.set(i, new ColumnClass(chosen.name(), List.of()));
             }
-            requireAccepts(chosen, type);
+            requireAccepts(chosen, type, changes);
         }
         return index.with(
                 new IndexAttribute.Inverted(inverted.method(), classes, inverted.options()));
@@ -120,9 +128,6 @@ public final class InvertedIndexes {
         OperatorClass found = InstalledClasses.defaultFor(method, type, schema);
         if (found != null) {
             return found;
-        }
-        if (method.equals(OperatorClass.GIST)) {
-            throw unsupportedGist("on type " + type.format());
         }
         throw new QuorateException(
                         ErrorCode.UNDEFINED_OBJECT,
@@ -140,9 +145,6 @@ public final class InvertedIndexes {
             DdlErrors.requireSchema(namespace, schema, 0);
         }
         OperatorClass found = OperatorClasses.named(method, name.last());
-        if (found == null && method.equals(OperatorClass.GIST)) {
-            throw unsupportedGist("with operator class \"" + name.last() + "\"");
-        }
         if (found != null
                 && (namespace == null
                         ? InstalledClasses.isVisible(found, schema, session.searchPath())
@@ -155,14 +157,12 @@ public final class InvertedIndexes {
                         .formatted(String.join(".", name.parts()), method));
     }
 
-    private static QuorateException unsupportedGist(String what) {
-        return new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "access method \"gist\" " + what + " is not supported")
-                .withHint("It takes tsvector, hstore, and text with gist_trgm_ops.");
-    }
-
-    private static void requireAccepts(OperatorClass chosen, SqlType type) {
+    private static void requireAccepts(
+            OperatorClass chosen, SqlType type, SchemaTransaction changes) {
+        if (chosen.method().equals(OperatorClass.GIST)
+                && !GIST_CLASSES_OF_VERSION_3.contains(chosen.name())) {
+            changes.requireGistClasses();
+        }
         if (!Casts.isBinaryCoercible(type, chosen.inputType())) {
             throw new QuorateException(
                     ErrorCode.DATATYPE_MISMATCH,

@@ -266,7 +266,8 @@ final class TypeChanges {
         BtreeOperatorClasses.requireTypes(typed);
         return typed.withSecondary(
                 typed.secondary().stream()
-                        .map(index -> InvertedIndexes.retyped(index, before, typed, schema))
+                        .map(index ->
+                                InvertedIndexes.retyped(index, before, typed, session.changes()))
                         .toList());
     }
 

@@ -22,10 +22,27 @@ import org.jspecify.annotations.Nullable;
 final class AccessMethods {
     static final long GIST = 783;
     static final long GIN = 2_742;
+    private static final int NETWORK_FAMILY = 3_550;
 
     /// The families of the built-in classes, by class. That of an extension has the oid of its class.
     private static final Map<Integer, Integer> FAMILIES =
-            Map.of(10_064, 2_745, 10_072, 3_655, 10_073, 3_659, 10_090, 4_036, 10_091, 4_037);
+            Map.of(
+                    10_064,
+                    2_745,
+                    10_072,
+                    3_655,
+                    10_073,
+                    3_659,
+                    10_090,
+                    4_036,
+                    10_091,
+                    4_037,
+                    10_017,
+                    NETWORK_FAMILY,
+                    10_078,
+                    3_919,
+                    10_082,
+                    6_158);
 
     /// The types under which PostgreSQL lists the columns of an index, by class.
     private static final Map<String, SqlType> KEY_TYPES =
@@ -154,7 +171,7 @@ final class AccessMethods {
             rows.row()
                     .set("oid", familyOf(each))
                     .set("opfmethod", oidOf(each.method()))
-                    .set("opfname", each.name())
+                    .set("opfname", familyOf(each) == NETWORK_FAMILY ? "network_ops" : each.name())
                     .set("opfnamespace", Oids.PG_CATALOG)
                     .set("opfowner", Oids.SUPERUSER);
         }

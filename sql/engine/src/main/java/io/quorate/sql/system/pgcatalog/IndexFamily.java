@@ -26,6 +26,7 @@ import io.quorate.sql.type.NetworkTypes;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -354,7 +355,7 @@ public final class IndexFamily {
     }
 
     private static void classes(Schema schema, RowSet rows) {
-        for (TypeDescriptor type : AvailableExtension.typesIn(schema)) {
+        for (TypeDescriptor type : orderedTypes(schema)) {
             rows.row()
                     .set("oid", type.oid() + CLASS_OID_OFFSET)
                     .set("opcmethod", Oids.BTREE)
@@ -377,7 +378,12 @@ public final class IndexFamily {
                     .set("opcdefault", row[4].equals("t"));
         }
         AccessMethods.classes(schema, rows);
-        ExclusionCatalog.classes(schema, rows);
+    }
+
+    private static List<TypeDescriptor.ExtensionType> orderedTypes(Schema schema) {
+        return AvailableExtension.typesIn(schema).stream()
+                .filter(each -> Datums.isComparable(each.type()))
+                .toList();
     }
 
     private static String className(TypeDescriptor type) {
@@ -387,7 +393,7 @@ public final class IndexFamily {
     }
 
     private static void families(Schema schema, RowSet rows) {
-        for (TypeDescriptor type : AvailableExtension.typesIn(schema)) {
+        for (TypeDescriptor type : orderedTypes(schema)) {
             rows.row()
                     .set("oid", type.oid() + CLASS_OID_OFFSET)
                     .set("opfmethod", Oids.BTREE)
@@ -404,6 +410,5 @@ public final class IndexFamily {
                     .set("opfowner", Oids.SUPERUSER);
         }
         AccessMethods.families(schema, rows);
-        ExclusionCatalog.families(schema, rows);
     }
 }

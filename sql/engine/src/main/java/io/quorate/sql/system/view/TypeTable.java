@@ -73,7 +73,7 @@ public final class TypeTable {
             new Entry(false, "c", "d", "x", 0, 0, new Support(2290, 2291, 2402, 2403, 0, 0, 0, 0));
 
     /// Its functions are those of `text`: clients ask only whether it has any.
-    private static final Entry HSTORE =
+    private static final Entry OF_EXTENSION =
             new Entry(false, "b", "i", "x", 0, 0, new Support(46, 47, 2414, 2415, 0, 0, 0, 0));
 
     /// That of arrays of a user's type.
@@ -96,8 +96,8 @@ public final class TypeTable {
         if (type.kind() == TypeKind.CITEXT) {
             return of(SqlType.TEXT);
         }
-        if (type.sameTypeAs(ExtensionTypes.HSTORE)) {
-            return HSTORE;
+        if (ExtensionTypes.has(type.oid())) {
+            return OF_EXTENSION;
         }
         if (type.hasKnownFields()) {
             return COMPOSITE;

@@ -1,4 +1,4 @@
-/// The functions of the extensions `hstore`, `pg_trgm` and `unaccent`.
+/// The functions of the extensions `hstore`, `ltree`, `pg_trgm` and `unaccent`.
 @NullMarked
 package io.quorate.sql.function.extension;
 

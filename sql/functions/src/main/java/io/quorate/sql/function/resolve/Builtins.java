@@ -11,6 +11,7 @@ import io.quorate.sql.function.datetime.DateTimeFields;
 import io.quorate.sql.function.datetime.DateTimeFunctions;
 import io.quorate.sql.function.datetime.ZonedTimeFunctions;
 import io.quorate.sql.function.extension.HstoreFunctions;
+import io.quorate.sql.function.extension.LtreeFunctions;
 import io.quorate.sql.function.extension.TrigramFunctions;
 import io.quorate.sql.function.extension.UnaccentFunctions;
 import io.quorate.sql.function.json.JsonAggregates;
@@ -74,6 +75,7 @@ final class Builtins {
         RegexSearches.register(registry);
         CitextFunctions.register(registry);
         HstoreFunctions.register(registry);
+        LtreeFunctions.register(registry);
         TrigramFunctions.register(registry);
         UnaccentFunctions.register(registry);
         CollationFunction.register(registry);

@@ -1,15 +1,19 @@
 package io.quorate.sql.inverted.opclass;
 
+import io.quorate.common.check.Check;
+import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A GiST operator class that an ordered index stands in for: those of ranges, and those of `btree_gist`.
+/// A GiST operator class of ranges or of `btree_gist`. CREATE INDEX builds an inverted index for it, and an exclusion
+/// constraint an ordered one.
 ///
 /// @param inputType the oid of the type that it is the default for
-public record GistClass(int oid, int family, String name, int inputType) {
+public record GistClass(int oid, String name, int inputType) {
     private static final int FIRST_EXTENSION_OID = 13_960;
 
     /// Name and type oid. A class's oid follows from its place, so new ones go at the end.
@@ -25,14 +29,12 @@ public record GistClass(int oid, int family, String name, int inputType) {
 
     private static List<GistClass> all() {
         List<GistClass> all = new ArrayList<>();
-        all.add(new GistClass(10_078, 3919, "range_ops", RangeTypes.ANYRANGE.oid()));
-        all.add(new GistClass(10_082, 6158, "multirange_ops", RangeTypes.ANYMULTIRANGE.oid()));
+        all.add(new GistClass(10_078, "range_ops", RangeTypes.ANYRANGE.oid()));
+        all.add(new GistClass(10_082, "multirange_ops", RangeTypes.ANYMULTIRANGE.oid()));
         int oid = FIRST_EXTENSION_OID;
         for (String each : OF_EXTENSION.split(", ", -1)) {
             String[] fields = each.split(" ", -1);
-            all.add(
-                    new GistClass(
-                            oid, oid, "gist_" + fields[0] + "_ops", Integer.parseInt(fields[1])));
+            all.add(new GistClass(oid, "gist_" + fields[0] + "_ops", Integer.parseInt(fields[1])));
             oid++;
         }
         return List.copyOf(all);
@@ -49,6 +51,15 @@ public record GistClass(int oid, int family, String name, int inputType) {
                     default -> type;
                 };
         return ALL.stream().filter(each -> each.inputType == input.oid()).findAny().orElse(null);
+    }
+
+    OperatorClass inverted() {
+        SqlType input = Check.present(Types.builtIn(inputType), "the class is of a built-in type");
+        return isOfExtension()
+                ? new OperatorClass(
+                        oid, OperatorClass.GIST, name, input, true, "btree_gist", new ScalarTerms())
+                : new OperatorClass(
+                        oid, OperatorClass.GIST, name, input, true, null, new RangeOps());
     }
 
     public boolean isOfExtension() {

@@ -71,6 +71,10 @@ public final class OperatorClasses {
                         "hstore",
                         pairs));
 
+        // Ranges, btree_gist, networks and ltree.
+        GistClass.ALL.forEach(each -> all.add(each.inverted()));
+        all.add(InetOps.CLASS);
+        all.addAll(LtreeOps.CLASSES);
         return List.copyOf(all);
     }
 

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The classes of the extension `btree_gin`. A value is one term, and terms sort as their values do.
+/// The classes of the extensions `btree_gin` and `btree_gist`. A value is one term, and terms sort as their values do.
 final class ScalarTerms implements TermExtractor {
     private static final int FIRST_OID = 13_900;
 
@@ -113,7 +113,7 @@ final class ScalarTerms implements TermExtractor {
                 || type.kind() == TypeKind.NAME;
     }
 
-    private static ByteSlice termOf(SqlType type, Object value) {
+    static ByteSlice termOf(SqlType type, Object value) {
         ByteWriter out = new ByteWriter(16);
         write(type, value, out);
         return out.intoSlice();

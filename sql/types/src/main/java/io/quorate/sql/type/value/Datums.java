@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonOrder;
 import io.quorate.sql.type.BitString;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SnapshotTypes;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
@@ -29,6 +30,7 @@ public final class Datums {
         return element != null
                 ? isComparable(element)
                 : type.kind() != TypeKind.JSON
+                        && !ExtensionTypes.isLtreeQuery(type)
                         && type.kind() != TypeKind.JSONPATH
                         && !SnapshotTypes.contains(type);
     }

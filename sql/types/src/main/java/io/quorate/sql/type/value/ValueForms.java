@@ -8,6 +8,10 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TextSearchTypes;
 import io.quorate.sql.type.ValueForm;
 import io.quorate.sql.type.hstore.HstoreForm;
+import io.quorate.sql.type.ltree.Lquery;
+import io.quorate.sql.type.ltree.Ltree;
+import io.quorate.sql.type.ltree.LtreeForm;
+import io.quorate.sql.type.ltree.Ltxtquery;
 import io.quorate.sql.type.network.InetForm;
 import io.quorate.sql.type.network.MacAddressForm;
 import io.quorate.sql.type.textsearch.TsQueryForm;
@@ -17,25 +21,21 @@ import java.util.Map;
 /// The forms of each type of the kind [io.quorate.sql.type.TypeKind#CUSTOM].
 public final class ValueForms {
     private static final Map<Integer, ValueForm<?>> FORMS =
-            Map.of(
-                    ExtensionTypes.HSTORE.oid(),
-                    new HstoreForm(),
-                    TextSearchTypes.TSVECTOR.oid(),
-                    new TsVectorForm(),
-                    TextSearchTypes.TSQUERY.oid(),
-                    new TsQueryForm(),
-                    SnapshotTypes.PG_SNAPSHOT.oid(),
-                    new XidSnapshotForm(),
-                    SnapshotTypes.TXID_SNAPSHOT.oid(),
-                    new XidSnapshotForm(),
-                    NetworkTypes.INET.oid(),
-                    new InetForm(NetworkTypes.INET),
-                    NetworkTypes.CIDR.oid(),
-                    new InetForm(NetworkTypes.CIDR),
-                    NetworkTypes.MACADDR.oid(),
-                    new MacAddressForm(NetworkTypes.MACADDR),
-                    NetworkTypes.MACADDR8.oid(),
-                    new MacAddressForm(NetworkTypes.MACADDR8));
+            Map.ofEntries(
+                    Map.entry(ExtensionTypes.LTREE.oid(), new LtreeForm<>(Ltree::parse)),
+                    Map.entry(ExtensionTypes.LQUERY.oid(), new LtreeForm<>(Lquery::parse)),
+                    Map.entry(ExtensionTypes.LTXTQUERY.oid(), new LtreeForm<>(Ltxtquery::parse)),
+                    Map.entry(ExtensionTypes.HSTORE.oid(), new HstoreForm()),
+                    Map.entry(TextSearchTypes.TSVECTOR.oid(), new TsVectorForm()),
+                    Map.entry(TextSearchTypes.TSQUERY.oid(), new TsQueryForm()),
+                    Map.entry(SnapshotTypes.PG_SNAPSHOT.oid(), new XidSnapshotForm()),
+                    Map.entry(SnapshotTypes.TXID_SNAPSHOT.oid(), new XidSnapshotForm()),
+                    Map.entry(NetworkTypes.INET.oid(), new InetForm(NetworkTypes.INET)),
+                    Map.entry(NetworkTypes.CIDR.oid(), new InetForm(NetworkTypes.CIDR)),
+                    Map.entry(NetworkTypes.MACADDR.oid(), new MacAddressForm(NetworkTypes.MACADDR)),
+                    Map.entry(
+                            NetworkTypes.MACADDR8.oid(),
+                            new MacAddressForm(NetworkTypes.MACADDR8)));
 
     private ValueForms() {}
 

@@ -167,6 +167,8 @@ final class ClusterVersionTest {
                         List.of(
                                 "ALTER TABLE t SET (colocate = off)",
                                 "CREATE TABLE u () WITH (colocation_group = a)",
+                                "CREATE EXTENSION ltree",
+                                "CREATE INDEX ON t USING gist (int4range(k, v))",
                                 "ALTER TABLE t SET (leader_zone = a)",
                                 "ALTER DATABASE quorate SET leader_zone = a",
                                 "ALTER SYSTEM SET leader_zone = a")) {
