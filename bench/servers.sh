@@ -75,7 +75,7 @@ shared_buffers = 512MB
 max_wal_size = 4GB
 checkpoint_timeout = 30min
 max_connections = 200
-wal_level = replica
+wal_level = ${wal_level:-replica}
 fsync = on
 synchronous_commit = on
 S

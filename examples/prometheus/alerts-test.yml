@@ -84,3 +84,15 @@ tests:
         eval_time: 22m
         exp_samples:
           - {labels: '{alertname="QuorateReplicationSlotLost"}', value: 1}
+
+  - name: a subscription stops at a conflict
+    interval: 1m
+    input_series:
+      - {series: 'quorate_sql_subscription_lag_seconds{job="quorate"}', values: 0+60x15}
+      - {series: 'quorate_sql_subscriptions_failing{job="quorate"}', values: 1x15}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{alertname="QuorateSubscriptionBehind"}', value: 1}
+          - {labels: '{alertname="QuorateSubscriptionFailing"}', value: 1}

@@ -199,3 +199,17 @@ groups:
         annotations:
           summary: "A replication slot is lost"
           description: "pg_replication_slots names it. Drop it, create it again, and copy the tables anew."
+      - alert: QuorateSubscriptionBehind
+        expr: max by (job) (quorate_sql_subscription_lag_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A subscription is {{ $value | humanizeDuration }} behind its publisher"
+          description: "The publisher keeps its log meanwhile. This is expected during a long initial copy."
+      - alert: QuorateSubscriptionFailing
+        expr: max by (job) (quorate_sql_subscriptions_failing) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "An error has stopped a subscription"
+          description: "quorate_internal.subscriptions has the error. Remove its cause, or skip the transaction."

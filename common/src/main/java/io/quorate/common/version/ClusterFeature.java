@@ -83,6 +83,7 @@ public enum ClusterFeature {
     TRANSACTION_SNAPSHOTS(4, "a snapshot of transaction ids"),
     GIST_CLASSES(4, "a GiST index on this type"),
     STORE_LAG(4, "the lag of a store"),
+    SUBSCRIPTIONS(4, "a subscription"),
     ;
 
     private final int since;

@@ -38,6 +38,7 @@ import io.quorate.server.backup.schedule.BackupScheduler;
 import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.monitor.Release;
 import io.quorate.server.security.NodeCertificates;
+import io.quorate.server.subscription.JdbcConnector;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.internal.DrainWire;
@@ -219,6 +220,7 @@ public final class QuorateNode implements AutoCloseable {
         transactions.setMembers(tso.meta()::currentNodes);
         backupTasks = new NodeTasks(env, sql, limits.heap());
         sql.start();
+        sql.startSubscriptions(new JdbcConnector(env));
         sql.jobs().schedule(new LayoutConversionJob(env, sql.jobs(), regions.conversion()));
         regions.keepTogether(sql.keyGroups());
         regions.startMerging(sql.mergePolicy());

@@ -66,6 +66,7 @@ import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.internal.LoginLog;
 import io.quorate.sql.internal.ProcessIds;
 import io.quorate.sql.internal.job.Jobs;
+import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.monitor.ClusterEvents;
@@ -75,6 +76,7 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.Delegates;
 import io.quorate.sql.session.SqlSession;
+import io.quorate.sql.session.SubscriberSession;
 import io.quorate.sql.session.audit.LoginAudit;
 import io.quorate.sql.session.forward.ForwardingNode;
 import io.quorate.sql.session.plancache.PlanCache;
@@ -86,6 +88,7 @@ import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.transaction.SessionClock;
+import io.quorate.sql.subscription.Subscriptions;
 import io.quorate.sql.system.ColocationGroupsView;
 import io.quorate.sql.system.EventsView;
 import io.quorate.sql.system.JobsView;
@@ -95,6 +98,8 @@ import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.system.SystemCatalog;
 import io.quorate.sql.system.TableRegionsView;
 import io.quorate.sql.system.TableSizesView;
+import io.quorate.sql.system.replication.SlotViews;
+import io.quorate.sql.system.replication.SubscriptionViews;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
@@ -149,6 +154,12 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
     private final ClusterEvents events;
     private final AtomicInteger sessionsOpened = new AtomicInteger();
     private final Map<Integer, SqlSession> sessions = new ConcurrentHashMap<>();
+    private volatile Publisher.Connector publishers =
+            (_, _, _) -> {
+                throw new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "this engine cannot connect to a publisher");
+            };
 
     /// @param nodes how many share this process, and so its heap
     /// @param processors that this node can count on
@@ -241,6 +252,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
         Supplier<SessionLocks> backgroundLocks =
                 () -> locks.open(freeProcessId(), () -> 0, () -> {});
         Jobs jobs = new Jobs(env, regions, processors, transactions, meta::nodes, backgroundLocks);
+        SubscriptionViews subscriptions = new SubscriptionViews(transactions, env.clock());
         SystemCatalog system =
                 new SystemCatalog(
                         env.metrics(),
@@ -251,9 +263,14 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                                 TableSizesView.of(env, regions),
                                 EventsView.of(events),
                                 LinksView.of(meta),
+                                subscriptions.status(),
                                 JobsView.of(jobs.registry()),
                                 ColocationGroupsView.of(env)),
-                        new SlotPositions(replicationSlots, changeLog));
+                        contents -> {
+                            new SlotViews(new SlotPositions(replicationSlots, changeLog))
+                                    .register(contents);
+                            subscriptions.register(contents);
+                        });
 
         schemas =
                 new SchemaManager(
@@ -340,6 +357,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                         new NotificationHub(env, transactions, oracle, meta::nodes),
                         changeLog,
                         replicationSlots,
+                        (target, name, replicates) -> publishers.connect(target, name, replicates),
                         monitor,
                         logSettings,
                         regions,
@@ -548,6 +566,23 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                                 jobs(),
                                 new UpgradeSessions()));
         jobs().schedule(new JobResumer(schemas, this::resumeIndexJobs));
+    }
+
+    /// Runs subscriptions from now on. For Quorate's own modules: its type is internal, so any release may change it.
+    public void startSubscriptions(Publisher.Connector connector) {
+        publishers = connector;
+        jobs().schedule(new Subscriptions(services, this::newSubscriberSession));
+    }
+
+    /// It is listed, but takes no client's connection slot.
+    private SubscriberSession newSubscriberSession(
+            RoleDescriptor role, long database, Client client) {
+        upgradeCatalog();
+        return new SubscriberSession(
+                services,
+                forwarding,
+                new SessionLogin(schemas, role, database, freeProcessId(), client),
+                sessions);
     }
 
     /// Gives the first superuser a password before anybody logs in on this node.

@@ -308,6 +308,14 @@ public final class StatementPrivileges {
             case ObjectStatement.RenameEnumValue rename ->
                     requireOwner(ObjectKind.TYPE, rename.type());
             case ObjectStatement.AlterDomain alter -> requireOwner(ObjectKind.DOMAIN, alter.name());
+            case ObjectStatement.OnSubscription _ -> {
+                // It checks as it goes, as the other statements on a subscription do.
+            }
+            case ObjectStatement.AlterObject alter
+                    when alter.kind() == ObjectKind.SUBSCRIPTION -> {}
+            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.SUBSCRIPTION -> {}
+            case ObjectStatement.CommentOn comment
+                    when comment.kind() == ObjectKind.SUBSCRIPTION -> {}
             case ObjectStatement.CreatePublication _, ObjectStatement.AlterPublication _ -> {
                 // They check as they go, as the other statements on a publication do.
             }

@@ -36,6 +36,8 @@ public enum CatalogKind {
             CommentTarget.PUBLICATION,
             Storage.EMBEDDED,
             ClusterFeature.LOGICAL_REPLICATION),
+    SUBSCRIPTION(
+            Subscription.class, Subscription.CLASS_OID, Storage.ROW, ClusterFeature.SUBSCRIPTIONS),
     ;
 
     public static final List<CatalogKind> ALL = List.of(values());

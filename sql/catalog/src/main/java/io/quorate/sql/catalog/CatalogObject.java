@@ -15,6 +15,7 @@ public sealed interface CatalogObject
                 NamespaceDescriptor,
                 Publication,
                 RoleDescriptor,
+                Subscription,
                 TextSearchDescriptor {
     long oid();
 

@@ -174,6 +174,7 @@ public record SchemaIndex(
         Set<Entry> of(@Nullable Object descriptor, List<TablePart> parts) {
             switch (descriptor) {
                 case null -> {}
+                case Subscription _ -> {}
                 case NamespaceDescriptor namespace -> name(Kind.NAMESPACE, "", namespace.name());
                 case RoleDescriptor role -> name(Kind.ROLE, "", role.name());
 

@@ -123,8 +123,16 @@ public record TableDescriptor(
 
     /// Whether a new row is judged at once, without a look at other rows than those with its keys.
     public boolean isCheckedByItself() {
-        return foreignKeys.isEmpty()
-                && triggers.isEmpty()
+        return isCheckedByItself(false);
+    }
+
+    /// @param isReplica whether the session has the replica role, in which foreign keys and ordinary triggers do nothing
+    public boolean isCheckedByItself(boolean isReplica) {
+        return (isReplica
+                        ? triggers.stream()
+                                .noneMatch(
+                                        each -> each.firesOn(TriggerDescriptor.Event.INSERT, true))
+                        : foreignKeys.isEmpty() && triggers.isEmpty())
                 && exclusions().isEmpty()
                 && indexes().stream().noneMatch(index -> index.deferral().isDeferrable());
     }

@@ -174,6 +174,8 @@ public final class DdlStatements {
                 new PolicyChanges(session).drop(drop);
                 yield "DROP POLICY";
             }
+            case ObjectStatement.OnSubscription _ ->
+                    throw Check.unreachable("it commits its own steps");
             case ObjectStatement.CreatePublication create -> {
                 new PublicationChanges(session).create(create);
                 yield "CREATE PUBLICATION";

@@ -15,6 +15,7 @@ import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.subscription.SubscriptionChanges;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.ddl.type.TypeAlterations;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -87,6 +88,9 @@ record ObjectChanges(DdlSession session) {
                     case EXTENSION -> Extensions.require(name.last(), schema);
                     case TEXT_SEARCH_CONFIGURATION ->
                             new ConfigurationChanges(session).require(name);
+                    case SUBSCRIPTION ->
+                            SubscriptionChanges.owned(
+                                    name.last(), session.changes().known(), session.principal());
                     case PUBLICATION -> new PublicationChanges(session).owned(name.last());
                     default ->
                             schema.findObject(
@@ -115,6 +119,7 @@ record ObjectChanges(DdlSession session) {
     private void move(
             ObjectKind kind, QualifiedName name, @Nullable String namespace, String newName) {
         switch (kind) {
+            case SUBSCRIPTION -> SubscriptionChanges.rename(name.last(), newName, session);
             case SCHEMA -> Namespaces.rename(name.last(), newName, session);
             case TYPE, DOMAIN -> TypeAlterations.move(name, namespace, newName, session);
             case TEXT_SEARCH_CONFIGURATION ->

@@ -96,6 +96,17 @@ public final class SqlSession
             SessionLogin login,
             Map<String, String> startSettings,
             Runnable onClose) {
+        this(services, forwarding, login, true, startSettings, onClose);
+    }
+
+    /// @param hasDefaults whether the settings of the role and the database apply
+    SqlSession(
+            Services services,
+            ForwardingNode forwarding,
+            SessionLogin login,
+            boolean hasDefaults,
+            Map<String, String> startSettings,
+            Runnable onClose) {
         this.onClose = onClose;
         clock = services.env().clock();
         monitor = services.monitor();
@@ -103,7 +114,7 @@ public final class SqlSession
         boolean replicates = settings.remove(SETTING, LOGICAL);
         parts =
                 new SessionParts(
-                        services, login, true, settings, services.catalogFunctions()::names);
+                        services, login, hasDefaults, settings, services.catalogFunctions()::names);
         memory = parts.memory();
         session = parts.session();
         transactions = session.transactions();
@@ -150,6 +161,10 @@ public final class SqlSession
     @Override
     public void setPipeline(Pipeline pipeline) {
         forwarder.setPipeline(pipeline);
+    }
+
+    SessionParts parts() {
+        return parts;
     }
 
     // For the node, from any thread.

@@ -4,7 +4,6 @@ import io.quorate.common.metrics.Metrics;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
-import io.quorate.sql.feed.slot.SlotPositions;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.session.service.CatalogFunctions;
 import io.quorate.sql.system.cluster.ClusterFamily;
@@ -33,7 +32,6 @@ import io.quorate.sql.system.pgcatalog.TriggerFamily;
 import io.quorate.sql.system.pgcatalog.TypeFamily;
 import io.quorate.sql.system.pgcatalog.UsageFamily;
 import io.quorate.sql.system.replication.PublicationCatalogs;
-import io.quorate.sql.system.replication.SlotViews;
 import io.quorate.sql.system.routine.RoutineFamily;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Shape;
@@ -46,6 +44,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The system's own relations and the functions over them.
@@ -61,16 +60,16 @@ public final class SystemCatalog {
     private final ObjectIndex.Keeper objects = new ObjectIndex.Keeper();
 
     public SystemCatalog(Metrics metrics, Functions functions) {
-        this(metrics, functions, List.of(), null);
+        this(metrics, functions, List.of(), _ -> {});
     }
 
     /// @param more views that read the running node, and bring their own columns
-    /// @param slots null without a cluster
+    /// @param stored registers the contents that are read from the cluster
     public SystemCatalog(
             Metrics metrics,
             Functions functions,
             List<SystemView> more,
-            @Nullable SlotPositions slots) {
+            Consumer<Contents> stored) {
         binder = new Binder(functions);
         routines = new RoutineNames(functions);
         add(MetricsView.of(metrics));
@@ -113,9 +112,7 @@ public final class SystemCatalog {
                 contents, (schema, path) -> definitions(schema, path, SessionFormat.DEFAULT));
         PolicyFamily.register(contents);
         PublicationCatalogs.register(contents);
-        if (slots != null) {
-            new SlotViews(slots).register(contents);
-        }
+        stored.accept(contents);
         DependFamily.register(contents);
         PartitionFamily.register(contents);
         TimeZoneFamily.register(contents);

@@ -65,6 +65,12 @@ public final class RepeatedInsert {
     }
 
     private Frame frame(ExecutionContext context) {
+        return frame(plan, context, checks);
+    }
+
+    /// A frame for one row. It may keep values that it computes from the parameters.
+    public static Frame frame(
+            CompiledPlan plan, ExecutionContext context, ConstraintChecks checks) {
         return Operators.frame(context, plan.evaluators(), checks);
     }
 }

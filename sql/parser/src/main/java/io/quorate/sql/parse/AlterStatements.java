@@ -64,6 +64,7 @@ final class AlterStatements {
             case "trigger" -> grammar.triggers.alter(position);
             case "policy" -> grammar.policies.alter(position);
             case "text" -> new TextSearchStatements(grammar).alter(position);
+            case "subscription" -> new PublicationStatements(grammar).alterSubscription(position);
             case "publication" -> new PublicationStatements(grammar).alter(position);
             case "node" -> node(position);
             case "system" -> system(position);
@@ -130,7 +131,6 @@ final class AlterStatements {
                 "procedural",
                 "rule",
                 "server",
-                "subscription",
                 "tablespace")) {
             throw tokens.syntaxError();
         }

@@ -38,7 +38,6 @@ final class ObjectStatements {
                     "procedural",
                     "rule",
                     "server",
-                    "subscription",
                     "tablespace",
                     "transform",
                     "trusted");
@@ -67,6 +66,9 @@ final class ObjectStatements {
         }
         if (tokens.at("policy")) {
             return grammar.policies.create(position);
+        }
+        if (tokens.at("subscription")) {
+            return new PublicationStatements(grammar).createSubscription(position);
         }
         if (tokens.at("publication")) {
             return new PublicationStatements(grammar).create(position);

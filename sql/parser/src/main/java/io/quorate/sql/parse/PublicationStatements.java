@@ -4,8 +4,10 @@ import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.ObjectStatement.OnSubscription.Verb;
 import io.quorate.sql.parse.ast.ObjectStatement.PublishedObjects;
 import io.quorate.sql.parse.ast.ObjectStatement.PublishedTable;
+import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableExpression;
@@ -14,7 +16,7 @@ import io.quorate.sql.parse.cursor.Tokens;
 import java.util.ArrayList;
 import java.util.List;
 
-/// CREATE and ALTER PUBLICATION, and REPLICA IDENTITY.
+/// CREATE and ALTER of publications and subscriptions, and REPLICA IDENTITY.
 final class PublicationStatements {
     private final Grammar grammar;
     private final Tokens tokens;
@@ -46,21 +48,80 @@ final class PublicationStatements {
         tokens.expect("publication");
         Name name = tokens.name();
         if (tokens.atAny("rename", "owner")) {
-            AlterAction action = new AlterActions(grammar).common();
-            if (action == null) {
-                throw tokens.syntaxError();
-            }
-            return new ObjectStatement.AlterObject(
-                    ObjectKind.PUBLICATION,
-                    new QualifiedName(List.of(name.text()), name.position()),
-                    action,
-                    position);
+            return alterObject(ObjectKind.PUBLICATION, name, position);
         }
         String verb = tokens.expectAny("add", "set", "drop");
         return verb.equals("set") && tokens.at("(")
                 ? new ObjectStatement.AlterPublication(
                         name, verb, none(), grammar.options.parameters(), position)
                 : new ObjectStatement.AlterPublication(name, verb, objects(), List.of(), position);
+    }
+
+    /// From SUBSCRIPTION on.
+    Statement createSubscription(int position) {
+        tokens.expect("subscription");
+        Name name = tokens.name();
+        tokens.expect("connection");
+        String connection = tokens.string();
+        tokens.expect("publication");
+        return new ObjectStatement.OnSubscription(
+                Verb.CREATE,
+                name,
+                connection,
+                grammar.names.nameList(),
+                grammar.options.storage(),
+                position);
+    }
+
+    /// From SUBSCRIPTION on.
+    Statement alterSubscription(int position) {
+        tokens.expect("subscription");
+        Name name = tokens.name();
+        if (tokens.atAny("rename", "owner")) {
+            return alterObject(ObjectKind.SUBSCRIPTION, name, position);
+        }
+        Verb verb =
+                switch (tokens.expectAny(
+                        "enable",
+                        "disable",
+                        "connection",
+                        "skip",
+                        "refresh",
+                        "add",
+                        "drop",
+                        "set")) {
+                    case "enable" -> Verb.ENABLE;
+                    case "disable" -> Verb.DISABLE;
+                    case "connection" -> Verb.CONNECTION;
+                    case "skip" -> Verb.SKIP;
+                    case "refresh" -> Verb.REFRESH;
+                    case "add" -> Verb.ADD_PUBLICATION;
+                    case "drop" -> Verb.DROP_PUBLICATION;
+                    default -> tokens.at("(") ? Verb.SET : Verb.SET_PUBLICATION;
+                };
+        String connection = verb == Verb.CONNECTION ? tokens.string() : "";
+        List<Name> publications = List.of();
+        List<Option> options = List.of();
+        switch (verb) {
+            case SET, SKIP -> options = grammar.options.parameters();
+            case REFRESH, SET_PUBLICATION, ADD_PUBLICATION, DROP_PUBLICATION -> {
+                tokens.expect("publication");
+                publications = verb == Verb.REFRESH ? List.of() : grammar.names.nameList();
+                options = grammar.options.storage();
+            }
+            case CREATE, ENABLE, DISABLE, CONNECTION -> {}
+        }
+        return new ObjectStatement.OnSubscription(
+                verb, name, connection, publications, options, position);
+    }
+
+    private Statement alterObject(ObjectKind kind, Name name, int position) {
+        AlterAction action = new AlterActions(grammar).common();
+        if (action == null) {
+            throw tokens.syntaxError();
+        }
+        return new ObjectStatement.AlterObject(
+                kind, new QualifiedName(List.of(name.text()), name.position()), action, position);
     }
 
     private PublishedObjects none() {

@@ -58,7 +58,10 @@ final class KindExample {
         } else if (action == 1 && reference.contains("$schema")) {
             schema = schema.equals("public") ? "other" : "public";
             Rows.execute(connection, "ALTER " + object + " SET SCHEMA " + schema);
-        } else if (action == 2 && kind != CatalogKind.ROLE && kind != CatalogKind.EXTENSION) {
+        } else if (action == 2
+                && kind != CatalogKind.ROLE
+                && kind != CatalogKind.SUBSCRIPTION
+                && kind != CatalogKind.EXTENSION) {
             String owner = random.nextBoolean() ? "ann" : "bob";
             Rows.execute(connection, "ALTER " + object + " OWNER TO " + owner);
             assertThat(describe(connection)).contains("|" + owner);

@@ -7,6 +7,7 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.catalog.Subscription;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,8 @@ public record ObjectFormat<T extends CatalogObject>(
                             "mw",
                             DescriptorCodec::readView,
                             DescriptorCodec::write),
-                    new ObjectFormat<>(CatalogKind.TYPE, "my", TypeCodec::read, TypeCodec::write));
+                    new ObjectFormat<>(CatalogKind.TYPE, "my", TypeCodec::read, TypeCodec::write),
+                    derived(CatalogKind.SUBSCRIPTION, "mzs", Codecs.of(Subscription.class)));
 
     /// A format whose values are a version byte and a record.
     private static <T extends CatalogObject> ObjectFormat<T> derived(

@@ -15,7 +15,8 @@ public record JobSpec(Kind kind, String description, long database, long role) {
         ANALYZE,
         BACKUP,
         RESTORE,
-        CONVERSION;
+        CONVERSION,
+        SUBSCRIPTION;
 
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', ' ');

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.subscription.SubscriptionChanges;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.sequence.Sequences;
@@ -126,6 +127,7 @@ public final class Databases {
             throw new QuorateException(
                     ErrorCode.OBJECT_IN_USE, "cannot drop the currently open database");
         }
+        SubscriptionChanges.refuseDropOf(database, session);
         awaitUnused(database, "database", statement.force());
         session.changes().remove(open(name));
     }

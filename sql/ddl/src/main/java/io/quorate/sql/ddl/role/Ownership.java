@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.DefaultRights;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.Subscription;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
@@ -114,6 +115,14 @@ public final class Ownership {
             changes.put(configuration.withOwner(to));
             return;
         }
+        if (schema.object(object) instanceof Subscription subscription
+                && !Principal.of(schema, to).isSuperuser()) {
+            throw Principal.refusal(
+                            "permission denied to change owner of subscription \""
+                                    + subscription.name()
+                                    + "\"")
+                    .withHint("The owner of a subscription must be a superuser.");
+        }
         Publication publication = schema.replication().publication(object);
         if (publication != null) {
             if ((publication.isForAllTables() || !publication.schemas().isEmpty())
@@ -180,7 +189,8 @@ public final class Ownership {
             if (heir == null) {
                 Schema schema = session.changes().known();
                 for (Securable object : ownedBy(role, schema)) {
-                    if (object.kind() != Kind.DATABASE) {
+                    if (object.kind() != Kind.DATABASE
+                            && !(schema.object(object.oid()) instanceof Subscription)) {
                         CatalogObject found = schema.object(object.oid());
                         dropped.put(
                                 object.oid(),

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.RoutineDescriptor.Use;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.Subscription;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -229,6 +230,7 @@ final class CatalogDiff {
         Traits traits =
                 switch (object) {
                     case RoleDescriptor role -> role(oid, role);
+                    case Subscription subscription -> subscription(subscription);
                     case NamespaceDescriptor namespace -> namespace(oid, namespace);
                     case TypeDescriptor type -> inRelationNames(type);
                     case TableDescriptor table -> table(oid, table);
@@ -305,6 +307,13 @@ final class CatalogDiff {
     private static Traits comment(CommentTarget target) {
         Traits traits = new Traits("");
         depend(traits, target.objectOid());
+        return traits;
+    }
+
+    private Traits subscription(Subscription subscription) {
+        Traits traits = new Traits("");
+        traits.oids().add(subscription.oid());
+        traits.names().add(Footprint.row("subscription name", scope, subscription.name()));
         return traits;
     }
 

@@ -641,17 +641,22 @@ public final class SchemaTransaction {
 
     /// Whether rows may be loaded into a table outside this transaction: nobody else can see them before it commits, and
     /// it has not touched the table's keys itself, nor could a function of the table do so.
-    public boolean allowsLoadInto(TableDescriptor table) {
+    public boolean allowsLoadInto(TableDescriptor table, boolean isReplica) {
         boolean isUnseen =
                 !temporary.has(table)
                         && (created.contains(table.oid())
                                 || emptied.contains(table.primary().storage()));
         return isUnseen
-                && !table.isPartitioned()
-                && table.isCheckedByItself()
+                && isLoadable(table, known(), isReplica)
                 && !keepsSnapshot
-                && !Uses.callRoutine(table, known())
                 && Keys.ofTable(table).stream().noneMatch(transaction::hasTouched);
+    }
+
+    /// Whether the table's definition allows a bulk load.
+    public static boolean isLoadable(TableDescriptor table, Schema schema, boolean isReplica) {
+        return !table.isPartitioned()
+                && table.isCheckedByItself(isReplica)
+                && !Uses.callRoutine(table, schema);
     }
 
     /// Begins a load under key prefixes that no committed schema knows.

@@ -2,6 +2,7 @@ package io.quorate.sql.internal.recovery;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
+import io.quorate.sql.ddl.subscription.SubscriptionRows;
 import io.quorate.sql.feed.slot.SlotStore;
 import java.util.List;
 import java.util.Optional;
@@ -11,8 +12,10 @@ import java.util.function.Function;
 
 /// Ends what relies on an unbroken history: backups and consumers may have transactions that a recovered cluster lacks.
 public final class BrokenHistory {
-    /// The holds by which the cluster knows its backups, restores of a database or table, the progress of a restore, and schedules.
-    private static final List<String> FORGOTTEN = List.of("bh", "bi", "bp", "bs");
+    /// The holds by which the cluster knows its backups, restores of a database or table, the progress of a restore, schedules,
+    /// and the positions of subscriptions.
+    private static final List<String> FORGOTTEN =
+            List.of("bh", "bi", "bp", "bs", SubscriptionRows.PREFIX);
 
     private BrokenHistory() {}
 

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.catalog.Relation;
@@ -109,6 +110,34 @@ public final class CopyStatements {
                 },
                 standsAlone ? runner::commit : () -> {},
                 runner::visible);
+    }
+
+    /// Begins the copy of a subscribed table, in text format.
+    ///
+    /// A bulk load has its table to itself, and checks no foreign keys. It skips the admission, which would make it wait for the loads
+    /// of the tables that it refers to.
+    ///
+    /// @param insert has the values of the columns as its parameters
+    public CopyInSink forSubscription(
+            TableDescriptor table, List<ColumnDescriptor> columns, RowStatement insert) {
+        StatementContext parent = runner.beginUtility();
+        StatementContext context =
+                session.transactions().active().allowsLoadInto(table)
+                        ? runner.child(parent, session.schema())
+                        : runner.admitChild(parent, insert, false);
+        return new CopyIn(
+                session,
+                jobs,
+                context,
+                new CopyIn.Target(table, table, columns),
+                CopyOptions.of(List.of(), true),
+                insert.planFor(context.schema()),
+                null,
+                () -> {
+                    throw SchemaPin.schemaChanged();
+                },
+                () -> {},
+                error -> error);
     }
 
     private CopyIn.Target targetOf(UtilityStatement.CopySource.Table source, Schema bound) {

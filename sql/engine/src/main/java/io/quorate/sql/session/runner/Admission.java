@@ -97,6 +97,7 @@ final class Admission {
             RowStatement statement, CompiledPlan plan, InternalTransaction transaction) {
         return statement.allowsRecentSnapshot()
                 || (plan.forwardability().isPlainInsert()
+                        && statement.body() == null
                         && statement.canRestart()
                         && !transaction.isOptimistic()
                         && !active.changesSchema());

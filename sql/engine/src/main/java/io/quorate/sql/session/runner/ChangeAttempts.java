@@ -21,6 +21,7 @@ import io.quorate.txn.api.LockMode;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The runs of a statement that writes or locks rows.
@@ -125,9 +126,8 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                 .runRestartable(
                         restarts,
                         () -> {
-                            try (Execution execution = plan.start(context)) {
-                                read(execution, rowsMax(plan), rows);
-                                affectedRows = execution.affectedRows();
+                            try {
+                                affectedRows = change(plan, context, rows);
 
                             } catch (QuorateException error) {
                                 // PostgreSQL meets a duplicate before it looks at the next row, or
@@ -141,6 +141,18 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                             context.transaction().endStatement();
                         });
         return rows;
+    }
+
+    /// Returns the number of changed rows.
+    private long change(CompiledPlan plan, ExecutionContext context, HeldRows rows) {
+        ToLongFunction<ExecutionContext> body = statement.body();
+        if (body != null) {
+            return body.applyAsLong(context);
+        }
+        try (Execution execution = plan.start(context)) {
+            read(execution, rowsMax(plan), rows);
+            return execution.affectedRows();
+        }
     }
 
     /// A statement that changes rows, also inside WITH, always runs to its end.

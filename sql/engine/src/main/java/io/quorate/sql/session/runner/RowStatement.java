@@ -2,8 +2,10 @@ package io.quorate.sql.session.runner;
 
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.plan.explain.Meter;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A statement that reads or changes rows, with its values. It is planned again whenever the schema changes under it.
@@ -13,6 +15,7 @@ public final class RowStatement {
     private final Function<Schema, CompiledPlan> planning;
     private final @Nullable Object[] parameters;
     private final @Nullable Meter meter;
+    private @Nullable ToLongFunction<ExecutionContext> body;
     private int rowsMax;
     private boolean canRestart = true;
     private boolean allowsRecentSnapshot;
@@ -32,6 +35,17 @@ public final class RowStatement {
 
     public static RowStatement of(Function<Schema, CompiledPlan> planning) {
         return new RowStatement(planning, NO_PARAMETERS, null);
+    }
+
+    /// Has other work run in place of the plan, under the plan's locks and again after a conflict. The work may read and write
+    /// the plan's table, and returns the number of changed rows.
+    public RowStatement executedBy(ToLongFunction<ExecutionContext> work) {
+        body = work;
+        return this;
+    }
+
+    @Nullable ToLongFunction<ExecutionContext> body() {
+        return body;
     }
 
     /// Promises that no more than so many rows will be fetched, so that a query locks no others. 0 for all.

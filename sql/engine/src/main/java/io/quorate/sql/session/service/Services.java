@@ -17,6 +17,7 @@ import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.internal.job.Jobs;
+import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.notify.NotificationHub;
@@ -55,6 +56,7 @@ public record Services(
         NotificationHub notifications,
         ChangeLog changeLog,
         SlotStore slots,
+        Publisher.Connector publishers,
         StatementMonitor monitor,
         LogSettings logSettings,
         RegionClient regions,

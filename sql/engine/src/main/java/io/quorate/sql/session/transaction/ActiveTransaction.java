@@ -107,7 +107,8 @@ public final class ActiveTransaction {
 
     /// See [SchemaTransaction#allowsLoadInto].
     public boolean allowsLoadInto(TableDescriptor table) {
-        return changes != null && changes.allowsLoadInto(table);
+        return changes != null
+                && changes.allowsLoadInto(table, settings.forStatements().isReplica());
     }
 
     /// The result undoes the writes from now on, for another attempt of a statement. It keeps those of earlier statements,

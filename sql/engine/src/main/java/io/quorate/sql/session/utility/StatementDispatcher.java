@@ -18,6 +18,7 @@ import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.restore.Flashback;
 import io.quorate.sql.ddl.restore.History;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.subscription.SubscriptionChanges;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.ObjectStatement;
@@ -293,6 +294,9 @@ public final class StatementDispatcher implements ClientStatements {
                                                             asOf, handle, values, context))));
             case UtilityStatement.Flashback flashback ->
                     done(flashback(flashback, schemaChange(context)));
+            case ObjectStatement.OnSubscription change -> done(subscriptions(context).run(change));
+            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.SUBSCRIPTION ->
+                    done(subscriptions(context).drop(drop));
             case UtilityStatement.AlterSystem alter -> done(alterSystem(alter));
             case TableStatement _,
                     ObjectStatement _,
@@ -433,6 +437,15 @@ public final class StatementDispatcher implements ClientStatements {
 
     private SchemaChange schemaChange(StatementContext context) {
         return new SchemaChange(services, session, routines, portals, settings, context);
+    }
+
+    private SubscriptionChanges subscriptions(StatementContext context) {
+        SchemaChange ddl = schemaChange(context);
+        return new SubscriptionChanges(
+                ddl,
+                new SubscriptionSteps(runner, ddl),
+                services.publishers(),
+                transactions.clock().nowMicros());
     }
 
     private IntegrityStatements integrity(SchemaChange ddl) {

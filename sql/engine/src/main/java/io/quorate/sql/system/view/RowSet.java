@@ -109,7 +109,7 @@ public final class RowSet {
         return switch (type.kind()) {
             case BYTEA -> ByteSlice.EMPTY;
             case BOOL -> false;
-            case INT2, INT4, INT8, MONEY, OID, DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> 0L;
+            case INT2, INT4, INT8, MONEY, OID, DATE, TIME, TIMESTAMP, TIMESTAMPTZ, UNSIGNED8 -> 0L;
             case FLOAT4 -> 0f;
             case FLOAT8 -> 0d;
             case TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME -> "";
@@ -119,7 +119,6 @@ public final class RowSet {
                     throw Check.unreachable("no column of that type is NOT NULL: " + type.name());
             case NUMERIC,
                     TIMETZ,
-                    UNSIGNED8,
                     BIT,
                     VARBIT,
                     INTERVAL,

@@ -246,6 +246,37 @@ public sealed interface ObjectStatement extends Statement {
             Name name, String verb, PublishedObjects objects, List<Option> options, int position)
             implements ObjectStatement {}
 
+    /// CREATE SUBSCRIPTION, and the forms of ALTER SUBSCRIPTION that other objects lack.
+    ///
+    /// @param connection empty unless the verb takes one, as `publications`
+    record OnSubscription(
+            Verb verb,
+            Name name,
+            String connection,
+            List<Name> publications,
+            List<Option> options,
+            int position)
+            implements ObjectStatement {
+        public enum Verb {
+            CREATE,
+            ENABLE,
+            DISABLE,
+            CONNECTION,
+            SET,
+            SKIP,
+            REFRESH,
+            SET_PUBLICATION,
+            ADD_PUBLICATION,
+            DROP_PUBLICATION
+        }
+
+        /// Leaves out the connection string, which may have a password.
+        @Override
+        public String toString() {
+            return verb + " " + name;
+        }
+    }
+
     /// @param hasCurrentSchema whether CURRENT_SCHEMA is among the schemas
     record PublishedObjects(
             List<PublishedTable> tables, List<Name> schemas, boolean hasCurrentSchema, int position)

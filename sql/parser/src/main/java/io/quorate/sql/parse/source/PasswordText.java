@@ -10,9 +10,17 @@ import java.util.regex.Pattern;
 public final class PasswordText {
     private static final Pattern KEYWORD = Pattern.compile("(?i)\\bpassword\\b");
     private static final Pattern BEFORE_LITERAL =
-            Pattern.compile("(?i)(?<!')\\bpassword(?=\\s*+(?:e?'|u&'|\\$(?!\\d)|/\\*|--))");
+            Pattern.compile(
+                    "(?i)(?<!')\\b(?:password|connection)(?=\\s*+(?:e?'|u&'|\\$(?!\\d)|/\\*|--))");
     private static final Pattern ROLE_STATEMENT =
             Pattern.compile("(?i)\\b(?:create|alter)\\s++(?:role|user|group)\\b");
+
+    private static final Pattern SUBSCRIPTION =
+            Pattern.compile("(?i)\\b(?:create|alter)\\s++subscription\\b");
+
+    /// In a statement on a subscription, the place after which its connection string may stand.
+    private static final Pattern BEFORE_CONNECTION =
+            Pattern.compile("(?i)\\bconnection\\b|(?= ?['$])");
 
     private PasswordText() {}
 
@@ -34,15 +42,20 @@ public final class PasswordText {
                 .withPosition(error.position());
     }
 
-    /// Where the word PASSWORD ends that a password may follow; -1 if there is none.
+    /// Where the first password or connection string may begin; -1 if there is none.
     private static int start(String sql) {
         Matcher literal = BEFORE_LITERAL.matcher(sql);
         int start = literal.find() ? literal.end() : -1;
-        Matcher statement = ROLE_STATEMENT.matcher(sql);
-        Matcher keyword = KEYWORD.matcher(sql);
-        if (statement.find() && keyword.find(statement.end())) {
-            start = start < 0 ? keyword.end() : Math.min(start, keyword.end());
-        }
-        return start;
+        start = earlier(start, ROLE_STATEMENT.matcher(sql), KEYWORD.matcher(sql));
+        return earlier(start, SUBSCRIPTION.matcher(sql), BEFORE_CONNECTION.matcher(sql));
+    }
+
+    /// The end of the keyword inside the statement, if that comes before `start`.
+    private static int earlier(int start, Matcher statement, Matcher keyword) {
+        return statement.find()
+                        && keyword.find(statement.end())
+                        && (start < 0 || keyword.end() < start)
+                ? keyword.end()
+                : start;
     }
 }

@@ -242,7 +242,6 @@ class LogicalReplicationTest {
                             "25000 CREATE_REPLICATION_SLOT s LOGICAL pgoutput (SNAPSHOT 'use')",
                             "42601 DROP_REPLICATION_SLOT rules now",
                             "0A000 BASE_BACKUP",
-                            "0A000 CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p",
                             "0A000 " + start + "0/0 (proto_version '4', publication_names 'p')",
                             "22023 " + start + "0/0 (proto_version '1')",
                             "42704 "

@@ -11,6 +11,7 @@ import io.quorate.region.SplitConfig;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
+import io.quorate.sql.QuorateSql;
 import io.quorate.sql.internal.replication.ReplicationSession;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -34,6 +36,8 @@ public final class Gateways {
     private final Map<NodeId, Life> lives = new TreeMap<>();
 
     private final Map<NodeId, Long> lastSeenRunningNanos = new TreeMap<>();
+
+    private BiConsumer<Cluster.Node, QuorateSql> onStart = (_, _) -> {};
 
     private record Life(Cluster.Node node, Env machine) {}
 
@@ -83,8 +87,19 @@ public final class Gateways {
         return engines.replicate(node);
     }
 
+    public SqlConversation converse(Cluster.Node node, String database) {
+        return engines.converse(node, database);
+    }
+
+    /// Runs an action on each node now, and whenever one starts again.
+    public void onEachStart(BiConsumer<Cluster.Node, QuorateSql> action) {
+        onStart = action;
+        lives.forEach((id, life) -> action.accept(life.node(), engines.of(id)));
+    }
+
     private void started(Cluster.Node node) {
         engines.start(node);
+        onStart.accept(node, engines.of(node.id()));
         lives.put(node.env().node(), new Life(node, world.machine(node.env().node()).env()));
     }
 

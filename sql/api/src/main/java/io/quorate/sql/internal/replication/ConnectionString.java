@@ -1,0 +1,192 @@
+package io.quorate.sql.internal.replication;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The options of a libpq connection string or URI. Neither [#toString] nor an error shows a password. Errors therefore quote
+/// no input, since a misplaced space or quote turns a part of a password into something else.
+public record ConnectionString(Map<String, String> options) {
+    private static final int LENGTH_MAX = 8_192;
+    private static final List<String> SECRETS = List.of("password", "sslpassword");
+    private static final String ANY = "(?s).*";
+    private static final String NUMBER = "\\d{1,5}";
+
+    /// The supported options, with the pattern of their values.
+    private static final Map<String, String> KNOWN =
+            Map.ofEntries(
+                    Map.entry("host", "[\\w.:,-]+"),
+                    Map.entry("port", "[\\d,]+"),
+                    Map.entry("dbname", ANY),
+                    Map.entry("user", ANY),
+                    Map.entry("password", ANY),
+                    Map.entry("application_name", ANY),
+                    Map.entry("options", ANY),
+                    Map.entry("connect_timeout", NUMBER),
+                    Map.entry(
+                            "target_session_attrs",
+                            "any|read-write|read-only|primary|standby|prefer-standby"),
+                    Map.entry("channel_binding", "disable|prefer|require"),
+                    Map.entry("sslmode", "disable|allow|prefer|require|verify-ca|verify-full"),
+                    Map.entry("sslrootcert", ANY),
+                    Map.entry("sslcert", ANY),
+                    Map.entry("sslkey", ANY),
+                    Map.entry("sslpassword", ANY));
+
+    private static final Pattern PAIR =
+            Pattern.compile(
+                    "(?s)\\s*+(\\w++)\\s*+=\\s*+(?:'((?:[^'\\\\]++|\\\\.)*+)'|(?!')((?:[^\\s\\\\]++|\\\\.)*+))\\s*+");
+    private static final Pattern URI_PARTS =
+            Pattern.compile(
+                    "postgres(?:ql)?://(?:([^:@/?]*+)(?::([^@/]*+))?@)?([^@/?]*+)(?:/([^@?]*+))?(?:\\?([^@]*+))?");
+    private static final Pattern ADDRESS = Pattern.compile("(?:\\[([^]]*+)]|([^:]*+))(?::(.*))?");
+
+    public ConnectionString {
+        options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
+    }
+
+    /// Throws 42601 for bad syntax, and for an unsupported option or value.
+    public static ConnectionString parse(String text) {
+        if (text.length() > LENGTH_MAX) {
+            throw invalid("it is longer than " + LENGTH_MAX + " characters");
+        }
+        Map<String, String> options =
+                text.matches("(?s)postgres(ql)?://.*") ? ofUri(text) : ofPairs(text);
+        options.forEach(ConnectionString::check);
+        options.values().removeIf(String::isEmpty);
+        return new ConnectionString(options);
+    }
+
+    /// Each server as `host:port`, in the order in which they are tried.
+    public List<String> addresses() {
+        List<String> hosts = List.of(options.getOrDefault("host", "").split(",", -1));
+        List<String> ports = List.of(options.getOrDefault("port", "").split(",", -1));
+        if (hosts.contains("")) {
+            throw invalid("a host is missing");
+        }
+        if (ports.size() != 1 && ports.size() != hosts.size()) {
+            throw invalid("the numbers of hosts and ports differ");
+        }
+        List<String> addresses = new ArrayList<>();
+        for (String host : hosts) {
+            String written = ports.get(addresses.size() % ports.size());
+            int port =
+                    written.isEmpty()
+                            ? 5432
+                            : written.matches(NUMBER) ? Integer.parseInt(written) : 0;
+            if (port < 1 || port > 65_535) {
+                throw invalid("a port is out of range");
+            }
+            addresses.add((host.contains(":") ? "[" + host + "]" : host) + ":" + port);
+        }
+        return addresses;
+    }
+
+    /// The connection string without its passwords.
+    @Override
+    public String toString() {
+        return options.entrySet().stream()
+                .filter(each -> !SECRETS.contains(each.getKey()))
+                .map(each -> each.getKey() + "=" + quoted(each.getValue()))
+                .collect(Collectors.joining(" "));
+    }
+
+    private static String quoted(String value) {
+        return value.matches("[^\\s'\\\\]+")
+                ? value
+                : "'" + value.replaceAll("['\\\\]", "\\\\$0") + "'";
+    }
+
+    private static Map<String, String> ofPairs(String text) {
+        Map<String, String> options = new LinkedHashMap<>();
+        Matcher pair = PAIR.matcher(text);
+        for (int at = 0; at < text.length() && !text.isBlank(); at = pair.end()) {
+            if (!pair.region(at, text.length()).lookingAt()) {
+                throw invalid("expected name=value at character " + (at + 1));
+            }
+            options.put(
+                    pair.group(1),
+                    pair.group(pair.group(2) == null ? 3 : 2).replaceAll("(?s)\\\\(.)", "$1"));
+        }
+        return options;
+    }
+
+    private static Map<String, String> ofUri(String text) {
+        Matcher uri = URI_PARTS.matcher(text);
+        if (!uri.matches()) {
+            throw invalid("the URI is malformed")
+                    .withHint("Percent-encode @, / and ? in its values.");
+        }
+        List<String> hosts = new ArrayList<>();
+        List<String> ports = new ArrayList<>();
+        for (String each : uri.group(3).split(",", -1)) {
+            Matcher address = ADDRESS.matcher(each);
+            if (!address.matches()) {
+                throw invalid("an address is malformed");
+            }
+            hosts.add(decoded(address.group(address.group(1) == null ? 2 : 1)));
+            ports.add(decoded(address.group(3)));
+        }
+        Map<String, String> options = new LinkedHashMap<>();
+        options.put("host", String.join(",", hosts));
+        options.put("port", String.join(",", ports));
+        options.put("dbname", decoded(uri.group(4)));
+        options.put("user", decoded(uri.group(1)));
+        options.put("password", decoded(uri.group(2)));
+        for (String parameter : Objects.requireNonNullElse(uri.group(5), "").split("&", -1)) {
+            String[] parts = parameter.split("=", 2);
+            if (parts.length == 2) {
+                options.put(decoded(parts[0]), decoded(parts[1]));
+            } else if (!parameter.isEmpty()) {
+                throw invalid("a parameter of the URI has no value");
+            }
+        }
+        return options;
+    }
+
+    private static String decoded(@Nullable String part) {
+        if (part != null && part.matches("(?s).*%(?:00|(?!\\p{XDigit}{2})).*")) {
+            throw invalid("a percent sign is not followed by the code of a character");
+        }
+        return part == null
+                ? ""
+                : URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);
+    }
+
+    private static void check(String name, String value) {
+        String pattern = KNOWN.get(name);
+        if (pattern == null) {
+            throw invalid("an option is not supported")
+                    .withHint(
+                            "The options are "
+                                    + String.join(", ", new TreeSet<>(KNOWN.keySet()))
+                                    + ".");
+        }
+        if (name.equals("host") && value.startsWith("/")) {
+            throw invalid("Unix-domain sockets are not supported");
+        }
+        // In `user= password=secret`, the second option is the value of the first.
+        boolean hasSecret =
+                !SECRETS.contains(name) && (value.contains("password=") || value.contains("://"));
+        if (hasSecret || (!value.isEmpty() && !value.matches(pattern))) {
+            throw invalid("the value of \"" + name + "\" is not valid");
+        }
+    }
+
+    private static QuorateException invalid(String reason) {
+        return new QuorateException(
+                ErrorCode.SYNTAX_ERROR, "invalid connection string syntax: " + reason);
+    }
+}

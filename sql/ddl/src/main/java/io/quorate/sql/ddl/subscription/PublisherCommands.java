@@ -1,0 +1,234 @@
+package io.quorate.sql.ddl.subscription;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.internal.replication.Publisher;
+import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.type.numeric.UnsignedText;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The queries and commands that a subscription sends to its publisher.
+public record PublisherCommands(Publisher publisher) {
+    /// @param filter the condition on its rows
+    public record Table(
+            String schema,
+            String name,
+            boolean isPartitioned,
+            List<String> columns,
+            String filter) {
+        /// The query for some columns of the published rows.
+        public String select(List<String> wanted) {
+            return "SELECT %s FROM %s%s.%s WHERE %s"
+                    .formatted(
+                            quoted(wanted),
+                            isPartitioned ? "" : "ONLY ",
+                            quoted(schema),
+                            quoted(name),
+                            filter);
+        }
+    }
+
+    /// @param snapshot sees exactly the transactions that commit before the position
+    public record Export(long position, String snapshot) {}
+
+    /// The local table with the name of a published one.
+    public static TableDescriptor target(String namespace, String name, Schema schema) {
+        Relation found = schema.find(namespace, name, List.of());
+        if (found == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_TABLE,
+                    "relation \"%s.%s\" does not exist".formatted(namespace, name));
+        }
+        if (found instanceof TableDescriptor table && table.query() == null) {
+            return table;
+        }
+        throw new QuorateException(
+                ErrorCode.WRONG_OBJECT_TYPE,
+                "cannot use relation \"%s.%s\" as logical replication target"
+                        .formatted(namespace, name));
+    }
+
+    /// The published tables, the largest first.
+    public List<Table> tables(List<String> publications) {
+        if (Integer.parseInt(text(publisher.query("SHOW server_version_num").getFirst(), 0))
+                < 150_000) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "the publisher must be PostgreSQL 15 or later");
+        }
+        String names =
+                publications.stream().map(Identifiers::literal).collect(Collectors.joining(", "));
+        Map<List<String>, List<List<@Nullable String>>> byTable = new LinkedHashMap<>();
+        for (List<@Nullable String> row : publisher.query(tablesQuery(names))) {
+            byTable.computeIfAbsent(List.of(text(row, 0), text(row, 1)), _ -> new ArrayList<>())
+                    .add(row);
+        }
+        return byTable.values().stream().map(PublisherCommands::tableOf).toList();
+    }
+
+    /// Before version 18 `attnames` may list generated columns, which are not sent. A partition is left out if another publication
+    /// sends its rows as those of an ancestor.
+    private static String tablesQuery(String publications) {
+        return """
+        WITH published AS MATERIALIZED (
+            SELECT t.*, c.oid, c.relkind, c.relispartition, c.relpages FROM pg_publication_tables t
+            JOIN pg_namespace n ON n.nspname = t.schemaname
+            JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = t.tablename
+            WHERE t.pubname IN (%s)),
+        covered AS MATERIALIZED (
+            SELECT p.oid FROM published p, pg_partition_ancestors(p.oid) a (relid), published r
+            WHERE p.relispartition AND r.oid = a.relid::oid AND r.oid <> p.oid)
+        SELECT p.schemaname, p.tablename, p.relkind, p.pubname, p.rowfilter, a.attname FROM published p
+        LEFT JOIN pg_attribute a ON a.attrelid = p.oid AND a.attname = ANY (p.attnames)
+            AND (a.attgenerated = '' OR current_setting('server_version_num')::int >= 180000)
+        WHERE p.oid NOT IN (SELECT oid FROM covered)
+        ORDER BY p.relpages DESC, p.oid, a.attnum\
+        """
+                .formatted(publications);
+    }
+
+    private static Table tableOf(List<List<@Nullable String>> rows) {
+        Map<String, List<String>> columns = new TreeMap<>();
+        Set<String> filters = new TreeSet<>();
+        for (List<@Nullable String> row : rows) {
+            filters.add("(" + Objects.requireNonNullElse(row.get(4), "true") + ")");
+            List<String> listed = columns.computeIfAbsent(text(row, 3), _ -> new ArrayList<>());
+            if (row.get(5) != null) {
+                listed.add(text(row, 5));
+            }
+        }
+        List<@Nullable String> first = rows.getFirst();
+        if (columns.values().stream().distinct().count() > 1) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "cannot use different column lists for table \"%s.%s\" in different publications"
+                            .formatted(text(first, 0), text(first, 1)));
+        }
+        return new Table(
+                text(first, 0),
+                text(first, 1),
+                text(first, 2).equals("p"),
+                columns.values().iterator().next(),
+                String.join(" OR ", filters));
+    }
+
+    List<String> publications() {
+        return publisher.query("SELECT pubname FROM pg_publication").stream()
+                .map(row -> text(row, 0))
+                .toList();
+    }
+
+    /// Returns the position of the new slot.
+    long createSlot(String slot) {
+        return lsn(
+                publisher
+                        .query(
+                                "CREATE_REPLICATION_SLOT "
+                                        + quoted(slot)
+                                        + " LOGICAL pgoutput (SNAPSHOT 'nothing')")
+                        .getFirst(),
+                1);
+    }
+
+    /// Waits until the slot is unused. False if it does not exist.
+    boolean dropSlot(String slot) {
+        try {
+            publisher.query("DROP_REPLICATION_SLOT " + quoted(slot) + " WAIT");
+            return true;
+        } catch (QuorateException error) {
+            if (error.sqlState().equals(ErrorCode.UNDEFINED_OBJECT.sqlState())) {
+                return false;
+            }
+            throw error;
+        }
+    }
+
+    /// Creates a temporary slot. Its snapshot can be imported until this connection runs another command.
+    public Export exportSnapshot(String slot) {
+        List<@Nullable String> row =
+                publisher
+                        .query(
+                                "CREATE_REPLICATION_SLOT "
+                                        + quoted(slot)
+                                        + " TEMPORARY LOGICAL pgoutput (SNAPSHOT 'export')")
+                        .getFirst();
+        return new Export(lsn(row, 1), text(row, 2));
+    }
+
+    /// Begins a transaction at a snapshot, and locks the tables: in PostgreSQL, one that is rewritten afterwards would look empty.
+    /// The timeout ends a wait behind DDL that itself waits for another connection of the copy.
+    public void importSnapshot(Export export, List<Table> tables) {
+        publisher.query("BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY");
+        publisher.query("SET TRANSACTION SNAPSHOT " + Identifiers.literal(export.snapshot()));
+        publisher.query("SET LOCAL lock_timeout = '10s'");
+        tables.forEach(table -> publisher.query(table.select(List.of()) + " LIMIT 0"));
+        String names =
+                tables.stream()
+                        .map(table ->
+                                Identifiers.literal(
+                                                quoted(table.schema()) + "." + quoted(table.name()))
+                                        + "::regclass")
+                        .collect(Collectors.joining(", "));
+        // The function reads the newest catalog, and the query that of the snapshot.
+        if (!publisher
+                        .query("SELECT 1 FROM pg_proc WHERE proname = 'pg_relation_filenode'")
+                        .isEmpty()
+                && !publisher
+                        .query(
+                                "SELECT 1 FROM pg_class WHERE relfilenode <> pg_relation_filenode(oid) AND (oid IN (%1$s) OR pg_partition_root(oid) IN (%1$s))"
+                                        .formatted(names))
+                        .isEmpty()) {
+            throw new QuorateException(
+                    ErrorCode.SERIALIZATION_FAILURE,
+                    "a published table was rewritten as its copy began");
+        }
+    }
+
+    /// The end of the publisher's log.
+    public long currentPosition() {
+        return lsn(publisher.query("IDENTIFY_SYSTEM").getFirst(), 2);
+    }
+
+    /// The position that a slot's consumer has confirmed; 0 if there is no such slot.
+    public long confirmedPosition(String slot) {
+        List<List<@Nullable String>> rows =
+                publisher.query(
+                        "SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE confirmed_flush_lsn IS NOT NULL AND slot_name = "
+                                + Identifiers.literal(slot));
+        return rows.isEmpty() ? 0 : lsn(rows.getFirst(), 0);
+    }
+
+    public Publisher.Changes stream(String slot, long position, List<String> publications) {
+        return publisher.stream(slot, position, quoted(publications));
+    }
+
+    private static String quoted(List<String> names) {
+        return names.stream().map(PublisherCommands::quoted).collect(Collectors.joining(","));
+    }
+
+    /// Quotes every name, since the publisher may have other keywords.
+    private static String quoted(String name) {
+        return "\"" + name.replace("\"", "\"\"") + "\"";
+    }
+
+    private static long lsn(List<@Nullable String> row, int column) {
+        return UnsignedText.parseLsn(text(row, column));
+    }
+
+    private static String text(List<@Nullable String> row, int column) {
+        return Check.present(row.get(column), "the publisher's answer has a value");
+    }
+}

@@ -1,0 +1,48 @@
+package io.quorate.sql.session;
+
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.ddl.lease.SchemaPin;
+import java.util.List;
+
+/// The facts about a local table that decide how a subscription writes it. If DDL changes one, the transaction begins again.
+///
+/// @param runsCode whether a write may call a trigger or another routine, which sees the other tables
+/// @param isCaptured whether a replication slot may pass its changes on
+/// @param root the oid of the table at the top of its partitions, or its own
+public record SubscribedTable(
+        long oid, long owner, boolean runsCode, boolean isCaptured, long root) {
+    public static SubscribedTable of(TableDescriptor table, Schema schema) {
+        List<TableDescriptor> members = Hierarchy.withPartitions(table, schema);
+        return new SubscribedTable(
+                table.oid(),
+                table.ownerIn(schema),
+                members.stream()
+                        .anyMatch(each ->
+                                Uses.callRoutine(each, schema)
+                                        || each.triggers().stream()
+                                                .anyMatch(SubscribedTable::fires)),
+                schema.replication().isCapturing()
+                        && members.stream()
+                                .anyMatch(each ->
+                                        !schema.replication().routesOf(each, schema).isEmpty()),
+                Hierarchy.lineage(table, schema).getLast().oid());
+    }
+
+    private static boolean fires(TriggerDescriptor trigger) {
+        return trigger.state() == TriggerDescriptor.State.ALWAYS
+                || trigger.state() == TriggerDescriptor.State.REPLICA;
+    }
+
+    /// The table's descriptor. Throws 40001 unless the facts still hold.
+    TableDescriptor in(Schema schema) {
+        TableDescriptor table = schema.table(oid);
+        if (table == null || !equals(of(table, schema))) {
+            throw SchemaPin.schemaChanged();
+        }
+        return table;
+    }
+}

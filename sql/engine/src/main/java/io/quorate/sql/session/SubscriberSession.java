@@ -1,0 +1,356 @@
+package io.quorate.sql.session;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Promise;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.api.CopyInSink;
+import io.quorate.sql.api.Portal;
+import io.quorate.sql.bind.scope.DeclaredParameters;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.Subscription;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.subscription.SubscriptionRows;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.replica.ChangeBatch;
+import io.quorate.sql.exec.replica.RemoteTable;
+import io.quorate.sql.exec.replica.RowChange;
+import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.parse.ast.build.Statements;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.session.copy.CopyStatements;
+import io.quorate.sql.session.forward.ForwardingNode;
+import io.quorate.sql.session.runner.Forwarding;
+import io.quorate.sql.session.runner.RowStatement;
+import io.quorate.sql.session.runner.StatementResult;
+import io.quorate.sql.session.runner.StatementRunner;
+import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.state.SessionLogin;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.type.SqlType;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The session through which a subscription writes. For one thread, which closes it after an error.
+///
+/// It logs in as the subscription's owner, a superuser, but no user's code runs with those rights: each table is written as its own
+/// owner, who cannot change the role or leave settings behind. Policies do not apply, nor do the settings of the database and role.
+public final class SubscriberSession implements AutoCloseable {
+    private static final Map<String, String> SETTINGS =
+            Map.of(
+                    "session_replication_role",
+                    "replica",
+                    "search_path",
+                    "pg_catalog, pg_temp",
+                    "client_min_messages",
+                    "error",
+                    "application_name",
+                    "subscription");
+
+    private final Services services;
+    private final SqlSession sql;
+    private final SessionScope session;
+    private final StatementRunner runner;
+
+    /// For the schema `plannedFor`. Looked up by key only.
+    private final Map<Mapping, ChangeBatch.Plans> plans = new HashMap<>();
+
+    private @Nullable Schema plannedFor;
+
+    /// The role whose triggers may be deferred.
+    private long triggerRole = Principal.NOBODY;
+
+    private record Mapping(RemoteTable remote, SubscribedTable target) {}
+
+    /// Opens a session that ends its work when that of the calling thread is cancelled.
+    ///
+    /// @param listed the node's sessions by process id, which have it until it is closed
+    public SubscriberSession(
+            Services services,
+            ForwardingNode forwarding,
+            SessionLogin login,
+            Map<Integer, SqlSession> listed) {
+        this.services = services;
+        Promise<Boolean> closed = new Promise<>();
+        sql =
+                new SqlSession(
+                        services, forwarding, login, false, SETTINGS, () -> closed.complete(true));
+        session = sql.parts().session();
+        runner = sql.parts().runner();
+        listed.put(login.processId(), sql);
+        closed.whenDone(_ -> listed.remove(login.processId()));
+        services.env()
+                .tasks()
+                .start(
+                        "subscriber-cancel",
+                        Cancellation.shared(
+                                services.env(),
+                                () -> {
+                                    if (closed.awaitUnlessCancelled() == null) {
+                                        sql.abandon();
+                                    }
+                                }));
+    }
+
+    public int processId() {
+        return sql.processId();
+    }
+
+    public Schema schema() {
+        return session.schema();
+    }
+
+    /// @param locks whether rows are locked as they are written, and not only checked at the commit
+    public void begin(boolean locks) {
+        execute("SET transaction_mode = " + (locks ? "pessimistic" : "optimistic"));
+        execute("BEGIN");
+    }
+
+    /// Applies changes as one statement, and returns how many found no row.
+    public long apply(RemoteTable remote, SubscribedTable target, List<RowChange> changes) {
+        Mapping mapping = new Mapping(remote, target);
+        long[] applied = {0};
+        asOwnerOf(
+                target,
+                () -> {
+                    // One statement of the publisher may be several here.
+                    session.transactions().deferred().setAll(true);
+                    ChangeBatch.Plans[] current = {plansOf(mapping, session.schema())};
+                    int width = current[0].columns().size();
+                    Function<Schema, CompiledPlan> planning =
+                            schema -> {
+                                current[0] = plansOf(mapping, schema);
+                                if (current[0].columns().size() != width) {
+                                    throw SchemaPin.schemaChanged();
+                                }
+                                return current[0].insert();
+                            };
+                    RowStatement statement =
+                            new RowStatement(planning, new Object[width], null)
+                                    .executedBy(context ->
+                                            new ChangeBatch(current[0], context).apply(changes));
+                    try (StatementResult result = runner.run(statement, false, Forwarding.NONE)) {
+                        applied[0] = result.affectedRows();
+                    }
+                });
+        endStatement();
+        return changes.size() - applied[0];
+    }
+
+    private ChangeBatch.Plans plansOf(Mapping mapping, Schema schema) {
+        if (schema != plannedFor) {
+            plans.clear();
+            plannedFor = schema;
+        }
+        return plans.computeIfAbsent(
+                mapping,
+                _ -> {
+                    TableDescriptor table = mapping.target().in(schema);
+                    return ChangeBatch.Plans.of(
+                            mapping.remote(), table, columns -> planInsert(table, columns, schema));
+                });
+    }
+
+    /// Binds as the superuser, whom no policy limits, and checks the privileges of the table's owner.
+    private CompiledPlan planInsert(
+            TableDescriptor table, List<ColumnDescriptor> columns, Schema schema) {
+        List<@Nullable SqlType> types = new ArrayList<>();
+        columns.forEach(column -> types.add(column.type()));
+        Statement insert =
+                Statements.insertParameters(
+                        Statements.name(table.schema(), table.name()),
+                        columns.stream().map(ColumnDescriptor::name).toList());
+        CompiledPlan plan =
+                session.roles()
+                        .asDefiner(
+                                session.login().role().oid(),
+                                () ->
+                                        sql.parts()
+                                                .statements()
+                                                .planner()
+                                                .plan(
+                                                        insert,
+                                                        schema,
+                                                        DeclaredParameters.of(types)));
+        plan.privileges().check(session.principal());
+        return plan;
+    }
+
+    /// Truncates tables together. If several owners have triggers among them, those run without privileges.
+    public void truncate(List<SubscribedTable> targets, boolean restartsIdentity) {
+        List<Long> owners =
+                targets.stream()
+                        .filter(SubscribedTable::runsCode)
+                        .map(SubscribedTable::owner)
+                        .distinct()
+                        .toList();
+        runDeferred();
+        triggerRole = owners.size() == 1 ? owners.getFirst() : Principal.NOBODY;
+        sql.changeSchema(
+                "TRUNCATE by a subscription",
+                false,
+                ddl -> {
+                    List<TableExpression.TableReference> tables =
+                            targets.stream()
+                                    .map(target -> target.in(ddl.changes().known()))
+                                    .map(table ->
+                                            Statements.table(
+                                                    Statements.name(table.schema(), table.name()),
+                                                    !table.hasPartitionKey(),
+                                                    null))
+                                    .toList();
+                    session.roles()
+                            .actAs(
+                                    triggerRole,
+                                    () ->
+                                            services.ddl()
+                                                    .truncate(
+                                                            new ObjectStatement.Truncate(
+                                                                    tables,
+                                                                    restartsIdentity,
+                                                                    false,
+                                                                    0),
+                                                            ddl));
+                });
+        endStatement();
+    }
+
+    /// Adds rows in COPY's text format to a table. An empty table gets new storage, and takes them as a bulk load.
+    public void copy(
+            SubscribedTable target,
+            List<ColumnDescriptor> columns,
+            Supplier<@Nullable ByteSlice> data) {
+        ByteSlice first = data.get();
+        if (first == null) {
+            return;
+        }
+        sql.changeSchema(
+                "initial copy of relation " + target.oid(),
+                false,
+                ddl -> renewIfEmpty(target, ddl.changes()));
+        RowStatement insert =
+                RowStatement.of(schema -> {
+                    TableDescriptor table = target.in(schema);
+                    if (!table.columns().containsAll(columns)) {
+                        throw SchemaPin.schemaChanged();
+                    }
+                    return planInsert(table, columns, schema);
+                });
+        CopyStatements copies =
+                new CopyStatements(
+                        session, sql.parts().statements().planner(), runner, services.jobs());
+        CopyInSink[] sink = new CopyInSink[1];
+        asOwnerOf(
+                target,
+                () ->
+                        sink[0] =
+                                copies.forSubscription(
+                                        target.in(session.schema()), columns, insert));
+        for (ByteSlice next = first; next != null; next = data.get()) {
+            ByteSlice batch = next;
+            asOwnerOf(target, () -> sink[0].data(batch));
+        }
+        asOwnerOf(target, sink[0]::finish);
+        endStatement();
+    }
+
+    /// The first look spares a table with rows the lock. Only the second, without writers, decides.
+    private static void renewIfEmpty(SubscribedTable target, SchemaTransaction changes) {
+        TableDescriptor table = target.in(changes.known());
+        if (SchemaTransaction.isLoadable(table, changes.known(), true)
+                && table.indexes().stream().allMatch(IndexDescriptor::isValid)
+                && isEmpty(table, changes)) {
+            changes.takeOver(List.of(table));
+            if (isEmpty(table, changes)) {
+                changes.empty(target.in(changes.known()), changes.newId());
+            }
+        }
+    }
+
+    private static boolean isEmpty(TableDescriptor table, SchemaTransaction changes) {
+        try (Transaction.RowCursor rows =
+                changes.transaction().scan(Keys.ofIndex(table, table.primary()), false, 1)) {
+            return rows.next() == null;
+        }
+    }
+
+    /// Commits, together with a change of the subscription's own rows. A held cursor that a trigger left runs without privileges.
+    public void commit(long subscription, Consumer<SubscriptionRows> change) {
+        runDeferred();
+        sql.attend(() -> {
+            change.accept(
+                    new SubscriptionRows(
+                            runner.child(runner.beginUtility(), session.schema()).transaction(),
+                            subscription));
+            return session.roles().asDefiner(Principal.NOBODY, runner::commit);
+        });
+        endStatement();
+    }
+
+    /// Disables a subscription, unless it has been altered.
+    public void disable(Subscription subscription) {
+        sql.changeSchema(
+                "disabling " + subscription + " after an error",
+                true,
+                ddl -> {
+                    if (subscription.equals(ddl.changes().known().object(subscription.oid()))) {
+                        ddl.changes().put(subscription.withEnabled(false));
+                    }
+                });
+    }
+
+    /// A deferred trigger runs as the role that is current when it fires, so those of one owner fire before another's code runs.
+    private void asOwnerOf(SubscribedTable target, Runnable work) {
+        if (triggerRole != target.owner() && session.transactions().deferred().hasTriggers()) {
+            runDeferred();
+        }
+        triggerRole = target.owner();
+        as(triggerRole, work);
+    }
+
+    private void runDeferred() {
+        as(triggerRole, () -> runner.runDeferred(true));
+    }
+
+    private void as(long role, Runnable work) {
+        sql.attend(() -> {
+            session.roles().actAs(role, work);
+            return role;
+        });
+    }
+
+    private void execute(String statement) {
+        sql.attend(() -> {
+            try (Portal portal =
+                    sql.bind(sql.prepare(statement, new int[0]), List.of(), new boolean[0])) {
+                return portal.execute(0, _ -> {});
+            }
+        });
+        endStatement();
+    }
+
+    private void endStatement() {
+        sql.attend(() -> {
+            sql.sync();
+            return sql.takeNotices();
+        });
+    }
+
+    @Override
+    public void close() {
+        sql.close();
+    }
+}

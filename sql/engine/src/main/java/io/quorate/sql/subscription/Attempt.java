@@ -1,0 +1,160 @@
+package io.quorate.sql.subscription;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.api.Client;
+import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.Subscription;
+import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.ddl.subscription.SubscriptionProgress;
+import io.quorate.sql.ddl.subscription.SubscriptionRows;
+import io.quorate.sql.internal.replication.ConnectionString;
+import io.quorate.sql.internal.replication.Publisher;
+import io.quorate.sql.session.SubscriberSession;
+import io.quorate.sql.session.service.Services;
+import java.net.InetSocketAddress;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a subscription, from its claim to its first error or a change of its definition. It takes its position from the stored
+/// progress only, so nothing depends on how the run before it ended.
+final class Attempt implements Client {
+    private static final long WATCH_NANOS = 100_000_000L;
+
+    private final Services services;
+    private final Subscriptions.Sessions sessions;
+    private final long database;
+    private final Subscription subscription;
+    private final long owner;
+    private final Cancellation cancellation = new Cancellation();
+
+    /// See [SubscriptionProgress#worker]; -1 before the claim.
+    private long worker = -1;
+
+    Attempt(
+            Services services,
+            Subscriptions.Sessions sessions,
+            Schema schema,
+            Subscription subscription) {
+        this.services = services;
+        this.sessions = sessions;
+        this.subscription = subscription;
+        database = schema.databaseOid();
+        owner = subscription.ownerIn(schema);
+    }
+
+    /// Claims the subscription, and runs work until it fails or is outdated.
+    ///
+    /// @param work gets a session and the stored position
+    void run(BiConsumer<SubscriberSession, Long> work) {
+        try {
+            cancellation.callNested(
+                    env(),
+                    () -> {
+                        try (SubscriberSession session = openSession()) {
+                            SubscriptionProgress claimed =
+                                    call(rows -> rows.claim(session.processId()));
+                            worker = claimed.worker();
+                            if (!hasSuperuser()) {
+                                throw Principal.refusal(
+                                        "the owner of a subscription must be a superuser");
+                            }
+                            env().tasks()
+                                    .start(
+                                            "subscription-watch",
+                                            Cancellation.shared(env(), this::watch));
+                            work.accept(session, claimed.position());
+                            return true;
+                        }
+                    });
+        } finally {
+            disconnect();
+        }
+    }
+
+    private void watch() {
+        while (!Cancellation.isWanted() && isCurrent() && hasSuperuser()) {
+            Cancellation.sleep(env(), WATCH_NANOS);
+        }
+        disconnect();
+    }
+
+    /// Waits that long, or until the subscription is altered.
+    void pause(long nanos) {
+        for (long left = nanos; left > 0 && isCurrent(); left -= WATCH_NANOS) {
+            Cancellation.sleep(env(), WATCH_NANOS);
+            Cancellation.check();
+        }
+    }
+
+    /// Whether the subscription is unchanged in this node's catalog.
+    boolean isCurrent() {
+        Schema schema = schema();
+        return subscription.equals(schema.object(subscription.oid()))
+                && subscription.ownerIn(schema) == owner;
+    }
+
+    private boolean hasSuperuser() {
+        return Principal.of(schema(), owner).isSuperuser();
+    }
+
+    private Schema schema() {
+        return services.schemas().catalog().schema(database);
+    }
+
+    /// Changes the progress in a transaction. Throws 40001 if this attempt may no longer commit.
+    SubscriptionProgress update(SubscriptionRows rows, UnaryOperator<SubscriptionProgress> change) {
+        if (!isCurrent()) {
+            throw SchemaPin.schemaChanged();
+        }
+        return rows.update(worker, change);
+    }
+
+    <T> T call(Function<SubscriptionRows, T> work) {
+        return SubscriptionRows.call(services.transactions(), subscription.oid(), work);
+    }
+
+    SubscriberSession openSession() {
+        RoleDescriptor role = RoleDirectory.find(schema(), owner);
+        if (role == null) {
+            throw SchemaPin.schemaChanged();
+        }
+        return sessions.open(role, database, this);
+    }
+
+    Publisher connect(boolean replicates) {
+        return services.publishers()
+                .connect(
+                        ConnectionString.parse(subscription.connection()),
+                        subscription.name(),
+                        replicates);
+    }
+
+    Env env() {
+        return services.env();
+    }
+
+    Subscription subscription() {
+        return subscription;
+    }
+
+    @Override
+    public @Nullable InetSocketAddress address() {
+        return null;
+    }
+
+    @Override
+    public boolean isMonitored() {
+        return false;
+    }
+
+    @Override
+    public void disconnect() {
+        cancellation.cancel("the subscription's worker was stopped");
+    }
+}

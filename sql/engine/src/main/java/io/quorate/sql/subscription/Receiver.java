@@ -1,0 +1,135 @@
+package io.quorate.sql.subscription;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.InvariantBroken;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Mailbox;
+import io.quorate.common.env.Tasks;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.InternalErrors;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.internal.replication.Publisher;
+import io.quorate.sql.session.transaction.SessionClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a stream ahead on a thread of its own, and keeps it alive while the [Applier] waits for a lock or a commit.
+final class Receiver implements AutoCloseable {
+    private static final long QUEUE_BYTES_MAX = 4 << 20;
+    private static final int EVENTS_MAX = 256;
+    private static final long POLL_NANOS = 10_000_000L;
+    private static final long STATUS_NANOS = 500_000_000L;
+
+    /// PostgreSQL's `wal_receiver_timeout`. A publisher that decodes a large transaction may be silent for half of it.
+    private static final long SILENCE_NANOS_MAX = 60_000_000_000L;
+
+    private final Env env;
+    private final Publisher.Changes stream;
+    private final long backlogEnd;
+    private final Mailbox<StreamEvent> events = new Mailbox<>();
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private final Tasks.Task task;
+    private volatile long confirmed;
+    private volatile long received;
+    private volatile boolean isClosed;
+
+    /// @param backlogEnd the end of the publisher's log when the stream began. Before it, a pause does not mean that all is sent
+    Receiver(Env env, Publisher.Changes stream, long position, long backlogEnd) {
+        this.env = env;
+        this.stream = stream;
+        this.backlogEnd = backlogEnd;
+        confirmed = position;
+        task = env.tasks().start("subscription-receiver", Cancellation.shared(env, this::run));
+    }
+
+    /// The next events; none if the time passes first.
+    List<StreamEvent> take(long waitNanos) {
+        List<StreamEvent> taken = new ArrayList<>();
+        events.drain(env, taken, EVENTS_MAX, waitNanos);
+        queuedBytes.addAndGet(-taken.stream().mapToLong(StreamEvent::bytes).sum());
+        return taken;
+    }
+
+    boolean isEmpty() {
+        return events.isEmpty();
+    }
+
+    /// Lets the slot advance to a position that is stored.
+    void confirm(long position) {
+        confirmed = position;
+    }
+
+    /// The end of the last transaction that was read.
+    long received() {
+        return received;
+    }
+
+    private void run() {
+        try {
+            receive();
+        } catch (RuntimeException | InvariantBroken failure) {
+            events.post(new StreamEvent.Failure(InternalErrors.ofStatement(failure)));
+        }
+    }
+
+    private void receive() {
+        PgOutputParser parser = new PgOutputParser();
+        long statusNanos = env.clock().nanos() - STATUS_NANOS;
+        boolean isIdleDue = false;
+        while (!isClosed) {
+            Cancellation.step();
+            if (env.clock().nanos() - statusNanos >= STATUS_NANOS) {
+                stream.confirm(confirmed);
+                statusNanos = env.clock().nanos();
+                isIdleDue = true;
+            }
+            if (queuedBytes.get() < QUEUE_BYTES_MAX) {
+                ByteSlice message = stream.poll();
+                if (message != null) {
+                    add(parser.parse(message));
+                    continue;
+                }
+                long silenceNanos = stream.silenceNanos();
+                if (silenceNanos > SILENCE_NANOS_MAX) {
+                    throw new QuorateException(
+                            ErrorCode.CONNECTION_FAILURE,
+                            "the publisher has been silent for a minute");
+                }
+                // The publisher has been heard since the last status, and has nothing more.
+                if (isIdleDue
+                        && silenceNanos <= env.clock().nanos() - statusNanos
+                        && stream.position() >= backlogEnd) {
+                    add(
+                            new StreamEvent.Idle(
+                                    stream.position(),
+                                    new SessionClock(env.clock()).nowMicros()
+                                            - silenceNanos / 1_000));
+                    isIdleDue = false;
+                }
+            }
+            if (!events.isEmpty()) {
+                events.wake();
+            }
+            Cancellation.sleep(env, POLL_NANOS);
+        }
+    }
+
+    private void add(@Nullable StreamEvent event) {
+        if (event instanceof StreamEvent.Commit commit) {
+            received = commit.end();
+        }
+        if (event != null) {
+            queuedBytes.addAndGet(event.bytes());
+            events.leave(event);
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        task.join();
+    }
+}

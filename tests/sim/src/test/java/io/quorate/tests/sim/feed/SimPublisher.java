@@ -1,0 +1,156 @@
+package io.quorate.tests.sim.feed;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.api.CopyOutSource;
+import io.quorate.sql.api.Portal;
+import io.quorate.sql.api.ResultColumn;
+import io.quorate.sql.internal.replication.ChangeStream;
+import io.quorate.sql.internal.replication.Publisher;
+import io.quorate.sql.internal.replication.ReplicationSession;
+import io.quorate.sql.type.numeric.UnsignedText;
+import io.quorate.tests.sim.schema.Gateways;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/// A publisher that is another database of the simulated cluster.
+final class SimPublisher implements Publisher {
+    private final Env env;
+    private final ReplicationSession session;
+    private final BooleanSupplier breaks;
+    private ChangeStream stream;
+
+    /// @param breaks whether the connection fails at this call
+    static void serve(Gateways gateways, BooleanSupplier breaks) {
+        gateways.onEachStart((node, engine) ->
+                engine.startSubscriptions((_, _, _) ->
+                        new SimPublisher(node.env(), gateways.replicate(node), breaks)));
+    }
+
+    private SimPublisher(Env env, ReplicationSession session, BooleanSupplier breaks) {
+        this.env = env;
+        this.session = session;
+        this.breaks = breaks;
+    }
+
+    @Override
+    public List<List<String>> query(String sql) {
+        return call(() -> {
+            List<List<String>> rows = new ArrayList<>();
+            ReplicationSession.Reply reply = session.runCommand(sql);
+            if (reply != null) {
+                rows.add(texts(reply.columns(), reply.row().toArray()));
+            } else {
+                try (Portal portal = bind(sql)) {
+                    portal.execute(0, row -> rows.add(texts(portal.columns(), row)));
+                }
+            }
+            session.sync();
+            return rows;
+        });
+    }
+
+    private Portal bind(String sql) {
+        return session.bind(session.prepare(sql, new int[0]), List.of(), new boolean[0]);
+    }
+
+    private static List<String> texts(List<ResultColumn> columns, Object[] row) {
+        String[] texts = new String[row.length];
+        for (int i = 0; i < row.length; i++) {
+            if (row[i] != null) {
+                ByteWriter out = new ByteWriter();
+                columns.get(i).writeText(row[i], out);
+                texts[i] = out.toSlice().toUtf8();
+            }
+        }
+        return Arrays.asList(texts);
+    }
+
+    @Override
+    public Supplier<ByteSlice> copy(String sql) {
+        CopyOutSource rows =
+                call(() -> ((Portal.Outcome.CopyOut) bind(sql).execute(0, _ -> {})).source());
+        return () -> {
+            env.tasks().sleepNanos(5_000_000);
+            return call(rows::next);
+        };
+    }
+
+    @Override
+    public Changes stream(String slot, long from, String publications) {
+        String command =
+                "START_REPLICATION SLOT %s LOGICAL %s (proto_version '1', publication_names '%s')"
+                        .formatted(slot, UnsignedText.formatLsn(from), publications);
+        stream = call(() -> session.runCommand(command).stream());
+        return new Changes() {
+            private long position = from;
+            private long heardNanos = env.clock().nanos();
+
+            @Override
+            public ByteSlice poll() {
+                for (ByteSlice data = call(stream::next); data != null; data = call(stream::next)) {
+                    heardNanos = env.clock().nanos();
+                    position = data.getLong(1);
+                    if (data.get(0) == 'w') {
+                        return data.slice(1 + 3 * Long.BYTES);
+                    }
+                }
+                return null;
+            }
+
+            @Override
+            public long position() {
+                return position;
+            }
+
+            @Override
+            public long silenceNanos() {
+                return env.clock().nanos() - heardNanos;
+            }
+
+            @Override
+            public void confirm(long stored) {
+                stream.receive(
+                        ByteSlice.wrap(
+                                ByteBuffer.allocate(34)
+                                        .put((byte) 'r')
+                                        .putLong(position)
+                                        .putLong(stored)
+                                        .putLong(stored)
+                                        .putLong(0)
+                                        .put((byte) 1)
+                                        .array()));
+            }
+        };
+    }
+
+    private <T> T call(Supplier<T> request) {
+        Cancellation.check();
+        if (breaks.getAsBoolean()) {
+            throw new QuorateException(ErrorCode.CONNECTION_FAILURE, "the connection broke");
+        }
+        try {
+            return session.attend(request);
+        } catch (QuorateException error) {
+            throw new QuorateException(ErrorCode.CONNECTION_FAILURE, error.message(), error)
+                    .withSqlState(error.sqlState());
+        }
+    }
+
+    @Override
+    public void close() {
+        try (session) {
+            if (stream != null) {
+                stream.close();
+            }
+        }
+    }
+}

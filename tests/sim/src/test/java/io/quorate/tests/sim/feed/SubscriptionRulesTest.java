@@ -1,0 +1,189 @@
+package io.quorate.tests.sim.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.region.SplitConfig;
+import io.quorate.sim.SimWorld;
+import io.quorate.sql.ddl.subscription.SubscriptionRows;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.SqlConversation;
+import io.quorate.tests.sim.schema.Gateways;
+import io.quorate.txn.internal.NodeTransactions;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Conflicts, privileges and copies of a subscription, in a simulated cluster without faults.
+class SubscriptionRulesTest {
+    private static final String SUBSCRIBE =
+            "CREATE SUBSCRIPTION s CONNECTION 'user=u password=hunter2' PUBLICATION p";
+    private static final String STATUS = " FROM quorate_internal.subscriptions";
+
+    private Gateways gateways;
+    private Cluster.Node node;
+    private SqlConversation source;
+    private SqlConversation target;
+
+    @Test
+    void aConflictStopsAtItsTransactionAndCanBeSkipped() {
+        run(() -> {
+            source.execute("INSERT INTO t VALUES (0, 'copied')");
+            FeedWorkload.script(
+                    target, "INSERT INTO t VALUES (20, 'own'), (30, 'own'); " + SUBSCRIBE);
+            awaitApplied(source, target);
+            target.execute("ALTER SUBSCRIPTION s DISABLE");
+            for (int k = 1; k <= 35; k++) {
+                source.execute("INSERT INTO t VALUES (-%d, 'sent'), (%1$d, 'sent')".formatted(k));
+            }
+            target.execute("ALTER SUBSCRIPTION s ENABLE");
+            await(target, "SELECT state = 'failing'" + STATUS);
+            assertThat(text(target, "SELECT error_code || error_detail" + STATUS))
+                    .isEqualTo("23505Key (k)=(20) already exists.");
+            assertThat(text(target, "SELECT min(k) FROM t")).isEqualTo("-19");
+
+            target.execute(
+                    "ALTER SUBSCRIPTION s SKIP (lsn = '"
+                            + text(target, "SELECT error_lsn::text" + STATUS)
+                            + "')");
+            target.execute("ALTER SUBSCRIPTION s SET (disable_on_error)");
+            await(target, "SELECT state = 'disabled' AND error_detail ~ '30'" + STATUS);
+            await(
+                    target,
+                    "SELECT value = 1 FROM quorate_internal.metrics WHERE name = 'quorate_sql_subscriptions_failing'");
+            FeedWorkload.script(target, "DELETE FROM t WHERE k = 30; ALTER SUBSCRIPTION s ENABLE");
+            awaitApplied(source, target);
+            assertThat(
+                            text(
+                                    target,
+                                    "SELECT (count(*), sum(k), max(k) FILTER (WHERE v = 'own'))::text FROM t"))
+                    .isEqualTo("(70,20,20)");
+            assertThat(text(target, "SELECT state || subskiplsn" + STATUS + ", pg_subscription"))
+                    .isEqualTo("streaming0/0");
+        });
+    }
+
+    @Test
+    void replicaTriggersRunAsTheOwnerOfTheirTable() {
+        run(() -> {
+            source.execute("INSERT INTO t VALUES (0, 'copied')");
+            FeedWorkload.script(
+                    target,
+                    """
+                    CREATE ROLE ann; CREATE TABLE seen (n serial, what text); ALTER TABLE t OWNER TO ann; ALTER TABLE seen OWNER TO ann; \
+                    ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; \
+                    CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS \
+                    'BEGIN RESET ROLE;INSERT INTO public.seen (what) VALUES (concat(tg_name, left(tg_op, 1), current_user));RETURN new;END'; \
+                    CREATE TRIGGER o BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION note(); \
+                    CREATE TRIGGER b BEFORE INSERT OR UPDATE ON t FOR EACH ROW EXECUTE FUNCTION note(); \
+                    CREATE TRIGGER a AFTER DELETE ON t FOR EACH ROW EXECUTE FUNCTION note(); \
+                    CREATE TRIGGER s AFTER TRUNCATE OR UPDATE ON t EXECUTE FUNCTION note(); \
+                    CREATE CONSTRAINT TRIGGER d AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION note(); \
+                    ALTER TABLE t ENABLE REPLICA TRIGGER b, ENABLE ALWAYS TRIGGER d, ENABLE REPLICA TRIGGER s, ENABLE REPLICA TRIGGER a\
+                    """);
+            target.execute(SUBSCRIBE);
+            awaitApplied(source, target);
+            FeedWorkload.script(
+                    source,
+                    "BEGIN; INSERT INTO t VALUES (1); UPDATE t SET k = 2 WHERE k = 1; COMMIT; DELETE FROM t WHERE k = 2; TRUNCATE t");
+            awaitApplied(source, target);
+            assertThat(text(target, "SELECT string_agg(what, ' ' ORDER BY n) FROM seen"))
+                    .isEqualTo("bIann dIann bIann bUann dIann aDann sTann");
+        });
+    }
+
+    @Test
+    void onlyOneWorkerAndNoCopyUsesTheSlot() {
+        run(() -> {
+            target.execute(SUBSCRIBE);
+            awaitApplied(source, target);
+            String end = text(source, "SELECT pg_current_wal_lsn()::text");
+            await(source, "SELECT confirmed_flush_lsn > '" + end + "' FROM pg_replication_slots");
+
+            // The worker cannot commit after another's claim, and starts again with a new session.
+            String worker = text(target, "SELECT pid FROM pg_stat_subscription");
+            long oid = Long.parseLong(text(target, "SELECT oid FROM pg_subscription"));
+            SubscriptionRows.call(
+                    new NodeTransactions(node.transactions()),
+                    oid,
+                    rows -> rows.claim(Integer.parseInt(worker)));
+            source.execute("INSERT INTO t VALUES (1)");
+            awaitApplied(source, target);
+            assertThat(text(target, "SELECT pid FROM pg_stat_subscription")).isNotEqualTo(worker);
+            assertThatThrownBy(() -> source.execute("DROP DATABASE standby"))
+                    .hasMessageContaining("subscription");
+
+            FeedWorkload.script(
+                    target,
+                    "ALTER SUBSCRIPTION s DISABLE; CREATE DATABASE copied TEMPLATE standby");
+            try (SqlConversation copy = gateways.converse(node, "copied")) {
+                assertThatThrownBy(() -> copy.execute("ALTER SUBSCRIPTION s ENABLE"))
+                        .hasMessageContaining("does not have a slot");
+                copy.execute("DROP SUBSCRIPTION s");
+            }
+            source.execute("SELECT pg_replication_slot_advance('s', pg_current_wal_lsn())");
+            target.execute("ALTER SUBSCRIPTION s ENABLE");
+            await(target, "SELECT error_message ~ 'cannot continue'" + STATUS);
+            for (String view :
+                    List.of(
+                            "pg_subscription",
+                            "pg_stat_statements",
+                            "quorate_internal.jobs",
+                            "quorate_internal.subscriptions")) {
+                assertThat(text(target, "SELECT string_agg(v::text, '') FROM " + view + " v"))
+                        .doesNotContain("hunter2");
+            }
+            target.execute("ALTER SUBSCRIPTION s CONNECTION 'postgres://u:hunter2@/d'");
+            assertThat(text(source, "SELECT string_agg(query, '') FROM pg_stat_activity"))
+                    .contains("s CONNECTION")
+                    .doesNotContain("hunter2");
+            target.execute("DROP SUBSCRIPTION s");
+            assertThat(source.execute("TABLE pg_replication_slots")).isEmpty();
+        });
+    }
+
+    private void run(Runnable scenario) {
+        try (SimWorld world = new SimWorld(1)) {
+            gateways = Gateways.withHolds(world, SplitConfig.STANDARD);
+            SimPublisher.serve(gateways, () -> false);
+            world.run(
+                    world.env(),
+                    () ->
+                            gateways.call(
+                                    world.random("gateway"),
+                                    (gateway, sql) -> {
+                                        node = gateway;
+                                        source = sql;
+                                        FeedWorkload.script(
+                                                sql,
+                                                "CREATE TABLE t (k int PRIMARY KEY, v text); CREATE DATABASE standby TEMPLATE quorate; CREATE PUBLICATION p FOR TABLE t");
+                                        target = gateways.converse(node, "standby");
+                                        scenario.run();
+                                        return true;
+                                    }));
+        }
+    }
+
+    static void awaitApplied(SqlConversation source, SqlConversation target) {
+        await(
+                target,
+                "SELECT tables = tables_ready AND applied_lsn >= '"
+                        + text(source, "SELECT pg_current_wal_lsn()::text")
+                        + "'"
+                        + STATUS);
+    }
+
+    /// Waits in simulated time.
+    private static void await(SqlConversation sql, String condition) {
+        for (int tries = 0; !text(sql, condition).equals("true"); tries++) {
+            assertThat(tries)
+                    .withFailMessage(
+                            () -> condition + ": " + text(sql, "SELECT s::text" + STATUS + " s"))
+                    .isLessThan(200);
+            sql.execute("SELECT pg_sleep(0.25)");
+        }
+    }
+
+    private static String text(SqlConversation sql, String query) {
+        return String.valueOf(sql.execute(query).getFirst()[0]);
+    }
+}
