@@ -254,9 +254,9 @@ CREATE INDEX ON analyzed USING gin (to_tsvector('english', body));
 INSERT INTO analyzed VALUES ('Les chevaux and Häuser');
 
 CREATE EXTENSION ltree WITH SCHEMA sales;
-CREATE TABLE place (
+CREATE TABLE venue (
     path sales.ltree PRIMARY KEY CHECK (path OPERATOR(sales.~) 'eu.*' AND sales.nlevel(path) < 9),
     others sales.ltree[], wanted sales.lquery, words sales.ltxtquery, floor int, open tstzrange, net inet);
-CREATE INDEX ON place USING gist (path sales.gist_ltree_ops (siglen = 16), others);
-CREATE INDEX ON place USING gist (floor, open, net inet_ops);
-INSERT INTO place VALUES ('eu.fr', '{a.b,""}', '!a|b@{1,}.*', 'a & !(b | c*)', 1, '[2020-01-01 00:00+00,)', '10.0.0.0/8');
+CREATE INDEX ON venue USING gist (path sales.gist_ltree_ops (siglen = 16), others);
+CREATE INDEX ON venue USING gist (floor, open, net inet_ops);
+INSERT INTO venue VALUES ('eu.fr', '{a.b,""}', '!a|b@{1,}.*', 'a & !(b | c*)', 1, '[2020-01-01 00:00+00,)', '10.0.0.0/8');
