@@ -15,6 +15,8 @@
 #   PASSES=N              runs each kind N times in each mode instead, without a warm-up
 #   SHRINK=1              divides the tables' sizes
 #   SEED=1                with LOAD=no, by default a new one
+#   LOCALE=en_US.UTF-8    compares with a second database of the cluster instead of PostgreSQL, statement by statement.
+#                         It has this locale (en-US for the provider ICU), and loading replaces DATABASE_locale
 #
 # The part `large` times the first GROUP BY after updates all over a table, and pg_dump of it:
 #   ROWS=10000000         a multiple of 100,000
@@ -38,6 +40,7 @@ refuse() { echo "application.sh: $*" >&2; exit 2; }
 
 action=${1:-measure}
 postgres=${POSTGRES:-yes}
+if [ "${LOCALE:-}" ]; then postgres=no; fi
 load=${LOAD:-yes}
 running=${NODE_PORTS:-}
 parts=${PARTS:-statements}

@@ -26,6 +26,11 @@ final class Application {
             return;
         }
         String database = Settings.text("DATABASE", "quorate");
+        String locale = Settings.text("LOCALE", "");
+        if (!locale.isEmpty()) {
+            new LocaleComparison(workload, settings, locale).run(step, database);
+            return;
+        }
         List<String> ports = Settings.words("PG_PORTS");
         try (Server quorate = new Server(Settings.words("NODE_PORTS"), database);
                 Server other = ports.isEmpty() ? null : new Server(ports.subList(0, 1), database)) {

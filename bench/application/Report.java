@@ -2,9 +2,17 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 
-/// A Markdown table of median latencies. A ratio is PostgreSQL's time divided by Quorate's.
+/// A Markdown table of median latencies. A ratio is the baseline's time divided by Quorate's.
 record Report(
-        Settings settings, List<Measurement.Sample> quorate, List<Measurement.Sample> postgres) {
+        Settings settings,
+        String name,
+        List<Measurement.Sample> quorate,
+        String baselineName,
+        List<Measurement.Sample> baseline) {
+    Report(Settings settings, List<Measurement.Sample> quorate, List<Measurement.Sample> postgres) {
+        this(settings, "Quorate", quorate, "PostgreSQL", postgres);
+    }
+
     private record Column(String title, ToDoubleFunction<Workload.Kind> value) {}
 
     private static final String RATIO = "Ratio";
@@ -41,7 +49,7 @@ record Report(
                                                         .average()
                                                         .orElseThrow())))
                         .toList());
-        if (!postgres.isEmpty()) {
+        if (!baseline.isEmpty()) {
             line(
                     "Lowest",
                     "",
@@ -67,12 +75,12 @@ record Report(
     }
 
     private List<Column> columns(Client.Mode mode) {
-        var ours = new Column("Quorate, " + mode, kind -> millis(quorate, kind, mode));
-        var theirs = new Column("PostgreSQL, " + mode, kind -> millis(postgres, kind, mode));
+        var ours = new Column(name + ", " + mode, kind -> millis(quorate, kind, mode));
+        var theirs = new Column(baselineName + ", " + mode, kind -> millis(baseline, kind, mode));
         var ratio =
                 new Column(
-                        RATIO, kind -> millis(postgres, kind, mode) / millis(quorate, kind, mode));
-        return postgres.isEmpty() ? List.of(ours) : List.of(theirs, ours, ratio);
+                        RATIO, kind -> millis(baseline, kind, mode) / millis(quorate, kind, mode));
+        return baseline.isEmpty() ? List.of(ours) : List.of(theirs, ours, ratio);
     }
 
     private DoubleStream values(Column column) {

@@ -59,6 +59,7 @@ public enum ClusterFeature {
     LOCK_HOLDER_INQUIRY(4, "a question to the holder of a row lock"),
     KEY_CHECKS_ON_BLOCKED_TABLES(4, "a check of a foreign key during an index build"),
     UNICODE_CLASSES(4, "a character class under an ICU collation"),
+    LOCALES(4, "the locale of a database, or this kind of collation"),
     LEAF_TABLE_LOCKS(4, "a list of a forwarded statement's table locks"),
     BOUND_BODIES(4, "a routine with a bound body"),
     AUTOMATIC_PARTITION_UPGRADE(4, "the automatic conversion of partitions"),

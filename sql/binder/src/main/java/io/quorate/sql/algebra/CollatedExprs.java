@@ -5,11 +5,11 @@ import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.function.resolve.Calls;
-import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.CollationKeys;
 import io.quorate.sql.type.collation.IcuLocale;
+import io.quorate.sql.type.collation.ValueLocales;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,35 +18,60 @@ import org.jspecify.annotations.Nullable;
 public final class CollatedExprs {
     private CollatedExprs() {}
 
-    /// A call of [CollationFunction#KEY].
+    /// A call of [CollationFunction#KEY] or [CollationFunction#SORT_KEY].
+    ///
+    /// @param locale [encoded][IcuLocale#encoded]
     public record Key(Expr value, String locale) {}
 
     /// @param value a string, or an array of strings
     public static Expr key(Expr value, IcuLocale locale) {
-        return call(CollationFunction.KEY, value, locale, SqlType.BYTEA);
+        return call(
+                locale.isDeterministic() ? CollationFunction.KEY : CollationFunction.SORT_KEY,
+                value,
+                locale,
+                SqlType.BYTEA);
+    }
+
+    /// The key of a value of any type; the value itself if there are no locales.
+    public static Expr key(Expr value, ValueLocales locales) {
+        IcuLocale locale = locales.locale();
+        if (locales.isEmpty()) {
+            return value;
+        }
+        return locale != null && Collation.appliesTo(value.type())
+                ? key(value, locale)
+                : deep(
+                        CollationFunction.DEEP_KEY,
+                        value,
+                        locales,
+                        ValueLocales.keyType(value.type()));
     }
 
     /// A key from which [#valueOf] returns the value as it is spelled.
-    public static Expr reversibleKey(Expr value, IcuLocale locale) {
-        return CollationKeys.losesSpelling(CollationFunction.scalar(value.type()))
-                ? call(CollationFunction.SPELLED_KEY, value, locale, SqlType.BYTEA)
-                : key(value, locale);
+    public static Expr reversibleKey(Expr value, ValueLocales locales) {
+        IcuLocale locale = locales.locale();
+        SqlType type = value.type();
+        if (locale != null && Collation.appliesTo(type)) {
+            if (locale.isDeterministic()
+                    && !CollationKeys.losesSpelling(CollationFunction.scalar(type))) {
+                return key(value, locale);
+            }
+            if (!type.isArray()) {
+                return call(CollationFunction.SPELLED_KEY, value, locale, SqlType.BYTEA);
+            }
+        }
+        return deep(CollationFunction.KEYED_VALUE, value, locales, SqlType.RECORD);
     }
 
-    /// @param locales for each field; null where it has none
-    public static Expr recordKey(Expr record, List<@Nullable IcuLocale> locales) {
-        @Nullable Object[] names = new Object[locales.size()];
-        for (int i = 0; i < names.length; i++) {
-            IcuLocale locale = locales.get(i);
-            names[i] = locale == null ? null : locale.name();
-        }
+    private static Expr deep(
+            CollationFunction function, Expr value, ValueLocales locales, SqlType result) {
         return call(
-                CollationFunction.RECORD_KEY,
+                function,
                 List.of(
-                        record,
-                        new Expr.Constant(SqlArray.of(SqlType.TEXT, names), SqlType.TEXT_ARRAY),
+                        value,
+                        new Expr.Constant(locales.encoded(), SqlType.BYTEA),
                         text(IcuLocale.VERSION)),
-                SqlType.RECORD);
+                result);
     }
 
     public static Expr valueOf(Expr key, SqlType type) {
@@ -62,7 +87,41 @@ public final class CollatedExprs {
 
     /// Null for any other expression.
     public static @Nullable Key asKey(Expr expr) {
-        return functionOf(expr) == CollationFunction.KEY
+        return as(CollationFunction.KEY, expr);
+    }
+
+    /// Null unless it is the key of a string under a nondeterministic collation.
+    public static @Nullable Key asSortKey(Expr expr) {
+        return as(CollationFunction.SORT_KEY, expr);
+    }
+
+    /// Whether the first is a key that may be equal where the value differs.
+    public static boolean isKeyOf(Expr key, Expr value) {
+        CollationFunction function = functionOf(key);
+        return (function == CollationFunction.SORT_KEY || function == CollationFunction.DEEP_KEY)
+                && key.children().getFirst().equals(value);
+    }
+
+    /// The argument of `lower` under a locale with the root's case mapping; null for any other expression.
+    public static @Nullable Expr lowerCased(Expr expr) {
+        Key call = as(CollationFunction.LOWER, expr);
+        return call == null || IcuLocale.decode(call.locale()).hasOwnCaseMapping()
+                ? null
+                : call.value();
+    }
+
+    /// Whether it is a call that needs cluster version 4.
+    public static boolean isExtended(Expr expr) {
+        CollationFunction function = functionOf(expr);
+        if (function == null || function == CollationFunction.VALUE) {
+            return false;
+        }
+        Key call = as(function, expr);
+        return call == null || IcuLocale.decode(call.locale()).isExtended();
+    }
+
+    private static @Nullable Key as(CollationFunction function, Expr expr) {
+        return functionOf(expr) == function
                         && expr.children().get(1) instanceof Expr.Constant(String locale, _)
                 ? new Key(expr.children().getFirst(), locale)
                 : null;
@@ -80,20 +139,24 @@ public final class CollatedExprs {
     }
 
     /// Whether its value may change with the version of ICU.
-    public static boolean usesIcu(Expr expr) {
-        return Exprs.any(
-                expr,
-                each ->
-                        functionOf(each) != null
-                                || (each instanceof Expr.Call call
-                                        && Collation.localeOf(call.callee().collation()) != null));
+    ///
+    /// @param ofDatabase the default locale, which any routine may use; null for none
+    public static boolean usesIcu(Expr expr, @Nullable IcuLocale ofDatabase) {
+        return (ofDatabase != null && Exprs.callsRoutine(expr))
+                || Exprs.any(
+                        expr,
+                        each ->
+                                functionOf(each) != null
+                                        || (each instanceof Expr.Call call
+                                                && Collation.localeOf(call.callee().collation())
+                                                        != null));
     }
 
     private static Expr call(
             CollationFunction function, Expr value, IcuLocale locale, SqlType scalarResult) {
         return call(
                 function,
-                List.of(value, text(locale.name()), text(IcuLocale.VERSION)),
+                List.of(value, text(locale.encoded()), text(IcuLocale.VERSION)),
                 CollationFunction.shapedLike(value.type(), scalarResult));
     }
 

@@ -3,8 +3,12 @@ package io.quorate.sql.algebra;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
+import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -76,6 +80,25 @@ public record DeclaredType(
                 column.collation());
     }
 
+    /// In a database with a locale, the strings of the catalogs and the type `name` have the collation `"C"`.
+    public static DeclaredType of(RelationColumn column, Schema schema) {
+        DeclaredType own = of(column);
+        return column instanceof SystemView.SystemColumn
+                        && Collation.appliesTo(column.type())
+                        && schema.defaultLocale() != null
+                ? of(0, Collation.C)
+                : own.ofType(column.type(), schema);
+    }
+
+    /// With `"C"` in place of the default for the type `name`, where that makes a difference.
+    public DeclaredType ofType(SqlType type, Schema schema) {
+        return CollationFunction.scalar(type).kind() == TypeKind.NAME
+                        && collation.equals(Derivation.DEFAULT)
+                        && schema.defaultLocale() != null
+                ? withCollation(Derivation.implicit(Collation.C))
+                : this;
+    }
+
     public static DeclaredType ofRecord(List<OutputColumn> fields) {
         return new DeclaredType(0, List.copyOf(fields), Derivation.DEFAULT);
     }
@@ -120,23 +143,40 @@ public record DeclaredType(
             relation.columns().forEach(column -> columns.put(column.name(), column));
         }
         List<DeclaredDomains.Part> parts = DeclaredDomains.partsOf(type, 0, schema);
+        TypeDescriptor named = parts.isEmpty() ? null : schema.type(type.oid());
         List<OutputColumn> all = new ArrayList<>();
         for (RowTypes.Field field : known) {
             RelationColumn column = columns.get(field.name());
             long ofField = parts.isEmpty() ? 0 : parts.get(all.size()).declared();
+            DeclaredType ofAttribute =
+                    named instanceof TypeDescriptor.CompositeType composite
+                            ? of(
+                                    ofField,
+                                    composite.collationOf(
+                                            type.fields().get(all.size()).number(), schema))
+                            : ofDomain(ofField, schema);
             all.add(
                     OutputColumn.computed(field.name(), field.type())
-                            .withDeclared(column == null ? ofDomain(ofField, schema) : of(column)));
+                            .withDeclared(column == null ? ofAttribute : of(column)));
         }
         return all;
     }
 
-    /// Whether a value of this type, or a field at any depth, has an ICU collation.
+    /// Whether a value of this type, or a field at any depth, has an ICU collation or another order than its type.
     public boolean hasLocale(SqlType type, Schema schema) {
         return hidesLocale
-                || Collation.localeOf(collation.result()) != null
+                || Collations.differ(type, collation.result(), null, schema)
                 || fieldsOf(Objects.requireNonNullElse(type.element(), type), schema).stream()
                         .anyMatch(field -> field.declared().hasLocale(field.type(), schema));
+    }
+
+    /// Whether a value of this type, or a known field at any depth, has a nondeterministic collation.
+    public boolean isNondeterministic(SqlType type, Schema schema) {
+        return Collation.equalityOf(collation.collation()) != null
+                || Collation.equalityOf(collation.rival()) != null
+                || fieldsOf(Objects.requireNonNullElse(type.element(), type), schema).stream()
+                        .anyMatch(
+                                field -> field.declared().isNondeterministic(field.type(), schema));
     }
 
     /// Of the result of UNION, CASE and the like: what all inputs agree on, with the collation that they derive.

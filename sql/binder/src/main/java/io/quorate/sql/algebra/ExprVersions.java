@@ -13,6 +13,7 @@ public final class ExprVersions {
 
     /// Adds those of an expression and all its operands.
     public static void addTree(Expr expr, RequiredVersion required) {
+        required.addIf(CollatedExprs.isExtended(expr), ClusterFeature.LOCALES);
         addNode(expr, required);
         expr.children().forEach(child -> addTree(child, required));
     }

@@ -29,7 +29,10 @@ public final class GuardedConditions {
                             Expr.InList _,
                             Expr.Coalesce _ ->
                             true;
-                    case Expr.Call call -> COMPARISONS.stream().anyMatch(call.callee()::isOperator);
+                    case Expr.Call call ->
+                            COMPARISONS.stream().anyMatch(call.callee()::isOperator)
+                                    || CollatedExprs.asKey(call) != null
+                                    || CollatedExprs.asSortKey(call) != null;
                     case Expr.QuantifiedArray any ->
                             COMPARISONS.stream().anyMatch(any.operator()::isOperator);
                     case Expr.Cast cast -> cast.coercion().isIdentity();

@@ -1,9 +1,12 @@
 package io.quorate.sql.algebra;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.collation.CollationKeys;
+import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.value.Datums;
 import java.util.AbstractList;
@@ -134,7 +137,8 @@ public final class Implication {
         }
         Comparison goal = Comparison.of(wanted);
         // A comparison with NULL holds for no row.
-        return given.value().value() == null || (goal != null && given.implies(goal));
+        return given.value().value() == null
+                || (goal != null && given.overKeyOf(goal).implies(goal.overKeyOf(given)));
     }
 
     /// Whether the condition is not true where the value is NULL.
@@ -155,7 +159,8 @@ public final class Implication {
                         || (operand instanceof Expr.Call call
                                 && call.callee().strict()
                                 && (call.callee().operator() != null
-                                        || call.children().size() == 1));
+                                        || call.children().size() == 1
+                                        || CollatedExprs.functionOf(call) != null));
         return operand.equals(value)
                 || (isStrict
                         && operand.children().stream().anyMatch(each -> isNullWith(each, value)));
@@ -186,6 +191,20 @@ public final class Implication {
             return left instanceof Expr.Constant value
                     ? new Comparison(right, value, greater, equal, less)
                     : null;
+        }
+
+        /// Turns `=` or `<>` on a string into the same on its key, if the other comparison is about that.
+        Comparison overKeyOf(Comparison other) {
+            CollatedExprs.Key key = CollatedExprs.asKey(other.operand);
+            if (below != above
+                    || key == null
+                    || !key.value().equals(operand)
+                    || !(value.value() instanceof String text)) {
+                return this;
+            }
+            ByteSlice bytes = CollationKeys.key(value.type(), text, IcuLocale.decode(key.locale()));
+            return new Comparison(
+                    other.operand, new Expr.Constant(bytes, SqlType.BYTEA), below, at, above);
         }
 
         boolean implies(Comparison goal) {

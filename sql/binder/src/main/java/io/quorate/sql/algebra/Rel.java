@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.ValueLocales;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -546,7 +547,11 @@ public sealed interface Rel {
 
     /// `base UNION [ALL] step`, where the step sees the rows that the step before it gave as
     /// [CommonScan] with this id, until there are none.
-    record Recursive(int id, String name, boolean all, Rel base, Rel step) implements Rel {
+    ///
+    /// @param locales by which UNION tells the values of the leading columns apart
+    record Recursive(
+            int id, String name, boolean all, Rel base, Rel step, List<ValueLocales> locales)
+            implements Rel {
         @Override
         public List<SqlType> types() {
             return base.types();
@@ -559,7 +564,7 @@ public sealed interface Rel {
 
         @Override
         public Rel withInputs(List<Rel> inputs) {
-            return new Recursive(id, name, all, inputs.get(0), inputs.get(1));
+            return new Recursive(id, name, all, inputs.get(0), inputs.get(1), locales);
         }
 
         @Override

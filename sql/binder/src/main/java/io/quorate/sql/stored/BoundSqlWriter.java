@@ -90,7 +90,7 @@ public final class BoundSqlWriter {
         }
         Long collation = resolution.collations.get(node);
         if (collation != null) {
-            return BoundSql.collationName(collation);
+            return CollationNames.bound((QualifiedName) node, collation);
         }
         Long oid = resolution.userTypes.get(node);
         BoundSql.FieldId id = resolution.fields.get(node);

@@ -11,16 +11,10 @@ import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The names of collations: as clients write them, as bound SQL has them, and as users see them.
 public final class CollationNames {
-
-    /// The locales of an operating system, such as `en_US.utf8`.
-    private static final Pattern SYSTEM_LOCALE =
-            Pattern.compile("([a-z]{2,3})_([A-Z]{2})([.@].*)?");
 
     private CollationNames() {}
 
@@ -67,9 +61,7 @@ public final class CollationNames {
             return new QuorateException(
                     ErrorCode.INVALID_SCHEMA_NAME, "schema \"" + namespace + "\" does not exist");
         }
-        return SYSTEM_LOCALE.matcher(name.last()).matches()
-                ? systemLocale(name.last())
-                : undefined(name);
+        return undefined(name);
     }
 
     public static QuorateException undefined(QualifiedName name) {
@@ -79,14 +71,11 @@ public final class CollationNames {
                         .formatted(String.join(".", name.parts())));
     }
 
-    /// 0A000. ICU's order differs from the C library's, so it is not taken in its place.
-    public static QuorateException systemLocale(String locale) {
-        Matcher parts = SYSTEM_LOCALE.matcher(locale);
-        String tag = parts.matches() ? parts.group(1) + "-" + parts.group(2) : "und";
-        return new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "the libc locale \"" + locale + "\" is not supported")
-                .withHint("Use an ICU collation, such as \"" + tag + "-x-icu\".");
+    /// The name in bound SQL, which no search path affects.
+    static QualifiedName bound(QualifiedName written, long oid) {
+        return CollationDescriptor.isPredefined(oid)
+                ? new QualifiedName(List.of(Schema.PG_CATALOG, written.last()), 0)
+                : BoundSql.collationName(oid);
     }
 
     /// A name that the search path resolves to it.

@@ -126,7 +126,7 @@ public final class Resolution {
         userTypes.put(name, oid);
     }
 
-    /// The name of a user's collation.
+    /// The name of a user's collation, or of a predefined one that a user's could hide.
     public void collation(QualifiedName name, long oid) {
         collations.put(name, oid);
     }

@@ -103,7 +103,7 @@ public final class TextBodies {
         }
         Long collation = resolution.collations.get(node);
         if (collation != null) {
-            return BoundSql.collationName(collation);
+            return CollationNames.bound((QualifiedName) node, collation);
         }
         Long oid = resolution.userTypes.get(node);
         String name = resolution.outputNames.get(node);

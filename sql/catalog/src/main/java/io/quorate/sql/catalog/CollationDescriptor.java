@@ -1,35 +1,61 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.codec.Added;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
+import io.quorate.sql.type.collation.LibcLocales;
 
 /// A row of `pg_collation`.
 ///
-/// @param isIcu false for the provider `libc`, whose locales here all sort by code point
+/// @param isIcu false for the provider `libc`
 /// @param locale empty for the default collation
 public record CollationDescriptor(
-        long oid, String schema, String name, boolean isIcu, String locale)
+        long oid,
+        String schema,
+        String name,
+        boolean isIcu,
+        String locale,
+        @Added(1) boolean isNondeterministic)
         implements CatalogObject.InSchema {
     private static final long USER_OIDS = 16_384;
 
+    /// Predefined collations from here on are numbered by ICU's list of locales.
+    private static final long LISTED_OIDS = 12_000;
+
+    public CollationDescriptor(long oid, String schema, String name, boolean isIcu, String locale) {
+        this(oid, schema, name, isIcu, locale, false);
+    }
+
     public Collation collation() {
-        return isIcu
-                ? new Collation(isPredefined() ? 0 : oid, new IcuLocale(locale))
-                : new Collation(oid, null);
+        IcuLocale order =
+                isIcu
+                        ? new IcuLocale(
+                                locale,
+                                isNondeterministic
+                                        ? IcuLocale.Kind.NONDETERMINISTIC
+                                        : IcuLocale.Kind.DETERMINISTIC)
+                        : LibcLocales.of(locale);
+        return new Collation(
+                order != null && isPredefined() && oid >= LISTED_OIDS ? 0 : oid, order);
     }
 
     public boolean isPredefined() {
+        return isPredefined(oid);
+    }
+
+    public static boolean isPredefined(long oid) {
         return oid < USER_OIDS;
     }
 
     @Override
     public CollationDescriptor withName(String newSchema, String newName) {
-        return new CollationDescriptor(oid, newSchema, newName, isIcu, locale);
+        return new CollationDescriptor(oid, newSchema, newName, isIcu, locale, isNondeterministic);
     }
 
     @Override
     public CollationDescriptor renumbered(IdMap ids) {
-        return new CollationDescriptor(ids.id(oid), schema, name, isIcu, locale);
+        return new CollationDescriptor(
+                ids.id(oid), schema, name, isIcu, locale, isNondeterministic);
     }
 }

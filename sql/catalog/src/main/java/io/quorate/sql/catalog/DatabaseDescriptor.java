@@ -3,6 +3,7 @@ package io.quorate.sql.catalog;
 import io.quorate.common.codec.Fixed;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.copy.RecordCopy;
+import io.quorate.sql.catalog.part.DatabaseLocale;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,7 +29,8 @@ public record DatabaseDescriptor(
         List<Extension> extensions,
         boolean hasInitialPublic,
         List<TextSearchDescriptor> searchConfigurations,
-        Replication replication)
+        Replication replication,
+        DatabaseLocale locale)
         implements CatalogObject {
     /// The database that a cluster begins with, named `quorate` unless it was renamed.
     public static final long FIRST_OID = 5;
@@ -78,7 +80,8 @@ public record DatabaseDescriptor(
                 List.of(PLPGSQL),
                 true,
                 List.of(),
-                Replication.NONE);
+                Replication.NONE,
+                DatabaseLocale.C);
     }
 
     public @Nullable Extension extension(String wanted) {
@@ -133,7 +136,8 @@ public record DatabaseDescriptor(
                 only(Extension.class, all),
                 hasInitialPublic,
                 only(TextSearchDescriptor.class, all),
-                new Replication(replication.capture(), only(Publication.class, all), identities));
+                new Replication(replication.capture(), only(Publication.class, all), identities),
+                locale);
     }
 
     private static <T> List<T> only(Class<T> type, List<CatalogObject> all) {
@@ -142,6 +146,10 @@ public record DatabaseDescriptor(
 
     public DatabaseDescriptor with(Replication changed) {
         return RecordCopy.of(this).set(DatabaseDescriptor::replication).to(changed).build();
+    }
+
+    public DatabaseDescriptor with(DatabaseLocale newLocale) {
+        return RecordCopy.of(this).set(DatabaseDescriptor::locale).to(newLocale).build();
     }
 
     public DatabaseDescriptor withName(String newName) {
@@ -159,7 +167,8 @@ public record DatabaseDescriptor(
                 extensions,
                 hasInitialPublic,
                 searchConfigurations,
-                replication);
+                replication,
+                locale);
     }
 
     public DatabaseDescriptor withSettings(Map<String, String> newSettings) {
@@ -182,7 +191,8 @@ public record DatabaseDescriptor(
                 extensions,
                 hasInitialPublic,
                 searchConfigurations,
-                replication.with(Replication.Capture.OFF));
+                replication.with(Replication.Capture.OFF),
+                locale);
     }
 
     /// Renumbers the contents. The database gets its own oid from [#copyAs].

@@ -159,6 +159,12 @@ public final class References {
                         field.type(),
                         composite.domainOf(field.number()));
             }
+            composite
+                    .collations()
+                    .forEach(each ->
+                            onCollation(
+                                    relation(composite.relationOid(), each.number()),
+                                    each.collation()));
         } else if (type instanceof TypeDescriptor.DomainType domain) {
             onType(self, domain.type(), domain.domain());
             onCollation(self, domain.collation());

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
+import io.quorate.sql.type.collation.IcuLocale;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -296,6 +297,12 @@ public final class Schema {
             throw Catalog.databaseDropped();
         }
         return database;
+    }
+
+    /// The locale of its default collation; null for the order of code points.
+    public @Nullable IcuLocale defaultLocale() {
+        DatabaseDescriptor database = catalog.database(databaseOid);
+        return database == null ? null : database.locale().locale();
     }
 
     /// Its publications and replica identities; none if the database has been dropped.

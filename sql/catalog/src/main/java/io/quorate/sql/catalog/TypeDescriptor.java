@@ -99,6 +99,7 @@ public sealed interface TypeDescriptor extends CatalogObject.InSchema {
     /// @param nextNumber of a field, above every one that was ever used
     /// @param relationOid of the type's entry in `pg_class`, by which `pg_attribute` has its fields
     /// @param domains of those fields that have one
+    /// @param collations of those fields that have a COLLATE clause
     record CompositeType(
             long oid,
             long arrayOid,
@@ -107,11 +108,48 @@ public sealed interface TypeDescriptor extends CatalogObject.InSchema {
             List<SqlType.Field> fields,
             int nextNumber,
             long relationOid,
-            List<FieldDomain> domains)
+            List<FieldDomain> domains,
+            List<FieldCollation> collations)
             implements TypeDescriptor {
         public CompositeType {
             fields = List.copyOf(fields);
             domains = List.copyOf(domains);
+            collations = List.copyOf(collations);
+        }
+
+        public CompositeType(
+                long oid,
+                long arrayOid,
+                String schema,
+                String name,
+                List<SqlType.Field> fields,
+                int nextNumber,
+                long relationOid,
+                List<FieldDomain> domains) {
+            this(oid, arrayOid, schema, name, fields, nextNumber, relationOid, domains, List.of());
+        }
+
+        /// The own collation of the field with this number, or its domain's; null for the default.
+        public @Nullable Collation collationOf(int number, Schema catalog) {
+            for (FieldCollation each : collations) {
+                if (each.number() == number) {
+                    return each.collation().isDefault() ? null : each.collation();
+                }
+            }
+            return DeclaredDomains.collationOf(domainOf(number), catalog);
+        }
+
+        /// @param collation null for that of the field's type
+        public CompositeType withCollation(int number, @Nullable Collation collation) {
+            List<FieldCollation> changed = new ArrayList<>(collations);
+            changed.removeIf(each -> each.number() == number);
+            if (collation != null) {
+                changed.add(new FieldCollation(number, collation));
+            }
+            return RecordCopy.of(this)
+                    .set(CompositeType::collations)
+                    .to(List.copyOf(changed))
+                    .build();
         }
 
         /// The [declared oid][DeclaredDomains] of the field with this number.
@@ -146,6 +184,7 @@ public sealed interface TypeDescriptor extends CatalogObject.InSchema {
 
         public CompositeType withoutField(int number) {
             return withDomain(number, 0)
+                    .withCollation(number, null)
                     .withFields(
                             fields.stream().filter(field -> field.number() != number).toList(),
                             nextNumber);
@@ -175,11 +214,16 @@ public sealed interface TypeDescriptor extends CatalogObject.InSchema {
                     .mapEach(
                             CompositeType::domains,
                             each -> new FieldDomain(each.number, ids.id(each.domain)))
+                    .mapEach(
+                            CompositeType::collations,
+                            each -> new FieldCollation(each.number, ids.collation(each.collation)))
                     .build();
         }
     }
 
     record FieldDomain(int number, long domain) {}
+
+    record FieldCollation(int number, Collation collation) {}
 
     /// `CREATE DOMAIN`: a type with conditions on its values.
     ///

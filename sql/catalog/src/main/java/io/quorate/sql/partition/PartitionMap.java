@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.part.Partitioning.Strategy;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.CollationKeys;
+import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.value.PartitionHash;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -142,7 +143,10 @@ public final class PartitionMap {
             }
             int order =
                     CollationKeys.compare(
-                            types.get(i), orders.get(i).localeFor(types.get(i)), left, right);
+                            types.get(i),
+                            Collation.localeOf(orders.get(i).collation()),
+                            left,
+                            right);
             if (order != 0) {
                 return order;
             }
@@ -193,7 +197,7 @@ public final class PartitionMap {
             List<@Nullable Object> values = Arrays.asList(key);
             return values.contains(null) ? owners.size() - 1 : rank(values, false);
         }
-        long hash = PartitionHash.of(types, key);
+        long hash = PartitionHash.of(types, withSortKeys(key));
         for (Map.Entry<Integer, Map<Integer, Integer>> modulus : hashed.entrySet()) {
             Integer partition =
                     modulus.getValue().get((int) Long.remainderUnsigned(hash, modulus.getKey()));
@@ -202,6 +206,19 @@ public final class PartitionMap {
             }
         }
         return NONE;
+    }
+
+    /// A string under a nondeterministic collation is hashed by its sort key.
+    private @Nullable Object[] withSortKeys(@Nullable Object[] key) {
+        @Nullable Object[] hashable = key.clone();
+        for (int i = 0; i < key.length; i++) {
+            IcuLocale locale = Collation.equalityOf(orders.get(i).collation());
+            Object value = key[i];
+            if (locale != null && value != null) {
+                hashable[i] = CollationKeys.sortKey(types.get(i), value, locale);
+            }
+        }
+        return hashable;
     }
 
     public BitSet allSlots() {

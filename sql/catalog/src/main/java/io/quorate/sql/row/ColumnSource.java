@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ColumnSource {
     SqlType type();
 
-    /// @param position among the parts of the key, of which a bucket is the first
+    /// @param position among the parts of the key, of which a bucket is the first. A sort key counts as a part
     record Key(int position, SqlType type) implements ColumnSource {}
 
     /// @param missing the value in rows that are older than the column; null for NULL

@@ -10,7 +10,7 @@ import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.encoding.KeyEncoding;
+import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.Collection;
 import java.util.HashMap;
@@ -75,9 +75,13 @@ public final class KeyText {
     }
 
     /// One ascending key part. Of equal values that print differently it gives any.
-    public static String ofValue(SqlType type, ByteSlice part, SessionFormat format) {
+    public static String ofValue(
+            SqlType type, ColumnOrder order, ByteSlice part, SessionFormat format) {
+        if (Collation.equalityOf(order.collation()) != null) {
+            return hex(part);
+        }
         try {
-            Object value = KeyEncoding.decode(type, new ByteReader(part));
+            Object value = KeyParts.decodeAscending(type, order, new ByteReader(part));
             return value == null ? "NULL" : TypeText.encode(type, value, format);
         } catch (CorruptBytes | QuorateException noValue) {
             return hex(part);
@@ -87,7 +91,7 @@ public final class KeyText {
     /// Null for a border that lies between values, and for types whose keys do not tell their values.
     private @Nullable String valueOf(
             SqlType type, ColumnOrder order, ByteSlice bytes, ByteReader in) {
-        if (!KeyEncoding.isExact(type)) {
+        if (!KeyParts.isExact(type, order)) {
             return null;
         }
         try {

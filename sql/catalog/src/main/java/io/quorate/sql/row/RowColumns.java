@@ -104,6 +104,10 @@ public final class RowColumns {
     private void setFromKey(int row, ByteSlice key) {
         ByteReader in = new ByteReader(Keys.withoutPrefix(key));
         for (int i = 0; i < keyTypes.length; i++) {
+            if (keyTypes[i].sameTypeAs(KeyParts.SORT_KEY)) {
+                KeyParts.skipSortKey(in);
+                continue;
+            }
             Object part = KeyEncoding.decode(keyTypes[i], in);
             if (ofKey[i] >= 0) {
                 columns[ofKey[i]].set(row, part);

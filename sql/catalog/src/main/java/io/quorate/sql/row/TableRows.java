@@ -9,10 +9,10 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
-import io.quorate.sql.type.encoding.KeyEncoding;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.tso.api.Timestamp;
 import java.util.Arrays;
@@ -20,6 +20,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ public final class TableRows {
 
     private final TableDescriptor table;
     private final int[] primaryPositions;
+    private final ColumnOrder[] primaryOrders;
     private final boolean[] storedInValue;
     private final int[] positionById;
     private final SqlType[] types;
@@ -73,6 +75,7 @@ public final class TableRows {
         types = new SqlType[table.columns().size()];
         wanted = new boolean[types.length];
         primaryPositions = table.positionsOf(table.primary());
+        primaryOrders = table.primary().orders().toArray(ColumnOrder[]::new);
         storedInValue = new boolean[table.columns().size()];
         positionById = new int[table.nextColumnId()];
         Arrays.fill(positionById, -1);
@@ -90,7 +93,7 @@ public final class TableRows {
         int read = 0;
         for (int i = 0; i < primaryPositions.length; i++) {
             int position = primaryPositions[i];
-            storedInValue[position] = !KeyEncoding.isExact(typeAt(position));
+            storedInValue[position] = !KeyParts.isExact(typeAt(position), primaryOrders[i]);
             read = wanted[position] ? i + 1 : read;
         }
         keyColumnsRead = read;
@@ -117,9 +120,11 @@ public final class TableRows {
     /// Where a column stands in keys or values.
     public ColumnSource sourceOf(int position) {
         ColumnDescriptor column = table.columns().get(position);
+        int parts = bucketParts;
         for (int i = 0; i < primaryPositions.length; i++) {
-            if (primaryPositions[i] == position && KeyEncoding.isExact(column.type())) {
-                return new ColumnSource.Key(bucketParts + i, column.type());
+            parts += layoutOf(i).size();
+            if (primaryPositions[i] == position && !storedInValue[position]) {
+                return new ColumnSource.Key(parts - 1, column.type());
             }
         }
         return new ColumnSource.Stored(column.id(), column.type(), column.missing());
@@ -129,9 +134,15 @@ public final class TableRows {
     public List<SqlType> keyTypes(int count) {
         return Stream.concat(
                         Buckets.typesOf(table.primary()).stream(),
-                        Arrays.stream(primaryPositions).mapToObj(this::typeAt))
+                        IntStream.range(0, primaryPositions.length)
+                                .mapToObj(this::layoutOf)
+                                .flatMap(List::stream))
                 .limit(count)
                 .toList();
+    }
+
+    private List<SqlType> layoutOf(int keyColumn) {
+        return KeyParts.layout(typeAt(primaryPositions[keyColumn]), primaryOrders[keyColumn]);
     }
 
     /// An entry of an index other than the primary one.
@@ -152,8 +163,10 @@ public final class TableRows {
     public ByteSlice rowKey(@Nullable Object[] row) {
         Check.that(!table.hasHiddenRowId(), "a table with a primary key is keyed by its columns");
         ByteWriter out = Buckets.begin(table, table.primary());
-        for (int position : primaryPositions) {
-            KeyEncoding.encode(typeAt(position), row[position], out);
+        table.primary().requireCurrent();
+        for (int i = 0; i < primaryPositions.length; i++) {
+            int position = primaryPositions[i];
+            KeyParts.encode(typeAt(position), primaryOrders[i], row[position], out);
         }
         Buckets.assign(table.primary(), out);
         return out.toSlice();
@@ -381,11 +394,14 @@ public final class TableRows {
 
     private boolean isInEntry(IndexDescriptor index, int position) {
         int columnId = table.columns().get(position).id();
-        boolean inKey =
-                index.columnIds().contains(columnId)
-                        || table.primary().columnIds().contains(columnId);
-        return index.includedIds().contains(columnId)
-                || (inKey && KeyEncoding.isExact(typeAt(position)));
+        if (index.includedIds().contains(columnId)) {
+            return true;
+        }
+        // The part that is decoded last decides.
+        IndexDescriptor last =
+                table.primary().columnIds().contains(columnId) ? table.primary() : index;
+        int part = last.columnIds().lastIndexOf(columnId);
+        return part >= 0 && KeyParts.isExact(typeAt(position), last.orders().get(part));
     }
 
     /// What is read of the row behind an entry of an index that covers it.
@@ -450,7 +466,7 @@ public final class TableRows {
     private void decodeKeyInto(ByteReader in, @Nullable Object[] row, boolean @Nullable [] seen) {
         for (int i = 0; i < keyColumnsRead; i++) {
             int position = primaryPositions[i];
-            Object value = KeyEncoding.decode(typeAt(position), in);
+            Object value = KeyParts.decodeAscending(typeAt(position), primaryOrders[i], in);
             if (wanted[position]) {
                 row[position] = value;
             }

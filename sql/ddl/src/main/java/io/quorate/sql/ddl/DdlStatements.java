@@ -102,7 +102,8 @@ public final class DdlStatements {
         Schema before = session.changes().known();
         CrossDatabaseNames.refuseIn(statement, before);
         session.authorize(statement);
-        ColumnCollations.requireStorable(statement, session);
+        ColumnCollations.requireStorable(statement, session)
+                .forEach(each -> ColumnCollations.announce(each.locale(), session));
         // The statement's expressions could change the role.
         long creator = session.principal().oid();
         Runnable adopt = () -> Ownership.adopt(creator, before, schemas.catalog(), session);

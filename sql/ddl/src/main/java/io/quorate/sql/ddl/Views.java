@@ -22,7 +22,6 @@ import io.quorate.sql.parse.ast.ObjectStatement.CreateView;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
-import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.Derivation;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
@@ -302,7 +301,7 @@ final class Views {
                                 + " to "
                                 + now.type().format());
             }
-            if (Collation.conflict(old.collation(), now.collation())) {
+            if (Collations.differ(old.type(), old.collation(), now.collation(), schema)) {
                 throw new QuorateException(
                         ErrorCode.INVALID_TABLE_DEFINITION,
                         "cannot change collation of view column \"%s\" from \"%s\" to \"%s\""

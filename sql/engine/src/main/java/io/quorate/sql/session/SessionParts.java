@@ -3,8 +3,10 @@ package io.quorate.sql.session;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.ClusterActivity;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.plan.explain.CallerMeter;
@@ -66,9 +68,15 @@ final class SessionParts implements AutoCloseable {
             BiFunction<Schema, List<String>, ObjectNames> names) {
         memory = new SessionMemory(services.limits().heap());
         notices = new NoticeQueue(memory.state());
+        DatabaseDescriptor database = services.schemas().catalog().database(login.database());
+        DatabaseLocale locale = database == null ? DatabaseLocale.C : database.locale();
         Settings settings =
                 new Settings(
                         Map.of(
+                                "lc_collate",
+                                locale.collate(),
+                                "lc_ctype",
+                                locale.ctype(),
                                 "max_connections",
                                 Integer.toString(services.limits().connectionsMax()),
                                 "superuser_reserved_connections",

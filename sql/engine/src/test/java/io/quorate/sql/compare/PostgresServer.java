@@ -2,6 +2,7 @@ package io.quorate.sql.compare;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -111,6 +112,11 @@ public final class PostgresServer implements AutoCloseable {
 
     public PostgresConnection connect() throws IOException {
         return new PostgresConnection(folder.resolve(".s.PGSQL.5432"));
+    }
+
+    public PostgresConnection connect(String database) throws IOException {
+        return new PostgresConnection(
+                UnixDomainSocketAddress.of(folder.resolve(".s.PGSQL.5432")), database);
     }
 
     private String data() {

@@ -24,7 +24,8 @@ class ScriptRecordingTest {
             Path script = folder.resolve(name + ".txt");
             assertThat(script).exists();
             try (PostgresServer server = PostgresServer.start(majorOf(script)).orElseThrow();
-                    PostgresConnection postgres = server.connect()) {
+                    PostgresConnection postgres =
+                            connect(server, Files.readAllLines(script).getFirst())) {
                 List<String> blocks = new ArrayList<>();
                 for (String block : Files.readString(script).strip().split("\n\n+")) {
                     blocks.add(block.startsWith("#") ? block : answered(block, postgres));
@@ -38,6 +39,20 @@ class ScriptRecordingTest {
         return Files.readString(script).startsWith("# PostgreSQL 18")
                 ? 18
                 : PostgresServer.REFERENCE;
+    }
+
+    private static PostgresConnection connect(PostgresServer server, String firstLine)
+            throws IOException {
+        if (!firstLine.startsWith("# Database:")) {
+            return server.connect();
+        }
+        try (PostgresConnection first = server.connect()) {
+            assertThat(
+                            first.transcribe(
+                                    firstLine.replace("# Database:", "CREATE DATABASE quorate")))
+                    .containsExactly("CREATE DATABASE");
+        }
+        return server.connect("quorate");
     }
 
     private static String answered(String block, PostgresConnection postgres) {

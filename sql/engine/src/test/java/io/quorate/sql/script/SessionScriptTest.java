@@ -30,7 +30,7 @@ import org.junit.jupiter.api.function.Executable;
 /// only those of EXPLAIN and of a block directly below a remark `# Ours:` are our own, and only these are
 /// rewritten by `-Dregenerate=true`. `ScriptRecordingTest` fills in new blocks from PostgreSQL.
 /// `-Dquorate.scripts=a,b` runs only `a.txt` and `b.txt`. Without it or `-Pfull`, a quarter of the scripts
-/// run again from cached plans, and another quarter from disk.
+/// run again from cached plans, and another quarter from disk. A first remark `# Database: options` gives the options of CREATE DATABASE.
 final class SessionScriptTest {
     private static final boolean REPEATS_ALL =
             Boolean.getBoolean("quorate.full") || System.getProperty("quorate.scripts") != null;
@@ -96,6 +96,7 @@ final class SessionScriptTest {
         List<String> expected = new ArrayList<>();
         List<String> actual = new ArrayList<>();
         QuorateSql engine = LoneNode.fromDisk(0).engine();
+        createDatabase(engine, script);
         try (Session session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
             for (String block : Files.readString(script).strip().split("\n\n+")) {
                 String[] parts = block.split("\n----\n?", 2);
@@ -114,6 +115,18 @@ final class SessionScriptTest {
         assertThat(actual).isEqualTo(expected);
         try (Session session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
             assertThat(answer(session, FILES_AND_MEMORY)).containsExactly("value", "0", "0");
+        }
+    }
+
+    private static void createDatabase(QuorateSql engine, Path script) throws IOException {
+        String first = Files.readAllLines(script).getFirst();
+        if (first.startsWith("# Database:")) {
+            try (Session session = engine.open(QuorateSql.SUPERUSER, "postgres", Map.of())) {
+                Statements.run(session, "DROP DATABASE " + QuorateSql.DATABASE);
+                Statements.run(
+                        session,
+                        first.replace("# Database:", "CREATE DATABASE " + QuorateSql.DATABASE));
+            }
         }
     }
 
@@ -140,6 +153,7 @@ final class SessionScriptTest {
         List<String> regenerated = new ArrayList<>();
         LoneNode node = new LoneNode();
         QuorateSql engine = node.engine();
+        createDatabase(engine, script);
         CatalogFollower follower = node.follower();
         try (Session session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
             for (String block : expected.strip().split("\n\n+")) {

@@ -110,7 +110,12 @@ record CheckedRows(
             ColumnDescriptor column = table().columns().get(position);
             Object value = values[position];
             names.add(Deparser.label(column, rows.table(), schema, List.of(Schema.PUBLIC), format));
-            texts.add(value == null ? "null" : TypeText.encode(column.type(), value, format));
+            // An index entry may have a sort key in place of its string.
+            SqlType type =
+                    value instanceof ByteSlice && column.type().kind().isString()
+                            ? SqlType.BYTEA
+                            : column.type();
+            texts.add(value == null ? "null" : TypeText.encode(type, value, format));
         }
         return names + "=" + texts;
     }

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.ValueLocales;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -409,6 +410,7 @@ public sealed interface PlanNode {
 
     record Recursive(
             int id,
+            List<ValueLocales> locales,
             String name,
             boolean all,
             PlanNode base,

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
@@ -25,10 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Generated comparisons, sorts and changes under ICU collations answer as in PostgreSQL, on three nodes, over a plain
 /// table, one with split indexes and a partitioned one. The characters are those whose order ICU's versions agree on.
+/// The collations are those of columns, then the default of a database, then a nondeterministic one.
 final class CollationsTest {
     private static final long SEED = Long.getLong("quorate.seed", 1);
     private static final int QUERIES =
-            Integer.getInteger("quorate.queries", Boolean.getBoolean("quorate.full") ? 5_000 : 100);
+            Integer.getInteger("quorate.queries", Boolean.getBoolean("quorate.full") ? 2_000 : 50);
     private static final int ROWS = 150;
     private static final String CHARACTERS = "aAäÄbBeéöZzåß19 _";
     private static final String COLUMNS =
@@ -53,46 +55,71 @@ final class CollationsTest {
                                 NodeFaults.NONE,
                                 (node, reason, cause) -> {
                                     throw new AssertionError(node + " halts: " + reason, cause);
-                                });
-                PostgresConnection postgres = server.connect();
-                PostgresConnection quorate =
-                        new PostgresConnection(
-                                new InetSocketAddress(
-                                        host,
-                                        cluster.listen(host.getHostAddress(), 0, true).getLast()),
-                                QuorateSql.DATABASE)) {
-            String tables = tables();
-            run(postgres, tables);
-            // PostgreSQL 15 can prune the default partition wrongly, as for min() with an IN list.
-            run(postgres, "SET enable_partition_pruning = off");
-            run(quorate, tables);
-            run(quorate, "ALTER TABLE heap SPLIT AT RANDOM 2 SEED " + SEED);
-            run(quorate, "ALTER TABLE indexed SPLIT AT RANDOM 2 SEED " + SEED);
-            List<String> differences = new ArrayList<>();
-            for (int i = 0; i < QUERIES && differences.size() < 10; i++) {
-                if (i == QUERIES / 2) {
-                    run(quorate, "ANALYZE");
-                }
-                run(quorate, setting());
-                String sql = statement(pick("heap", "indexed", "indexed", "parted"));
-                Answer expected = postgres.ask(sql);
-                Answer actual = quorate.ask(sql);
-                assertThat(expected).as(sql).isInstanceOf(Answer.Rows.class);
-                if (!actual.equals(expected)) {
-                    differences.add(
-                            "%s\nPostgreSQL: %s\nQuorate: %s".formatted(sql, expected, actual));
-                }
+                                })) {
+            InetSocketAddress gateway =
+                    new InetSocketAddress(
+                            host, cluster.listen(host.getHostAddress(), 0, true).getLast());
+            try (PostgresConnection postgres = server.connect();
+                    PostgresConnection quorate =
+                            new PostgresConnection(gateway, QuorateSql.DATABASE)) {
+                compare(postgres, quorate, tables("id"), this::statement);
+                String create =
+                        "CREATE DATABASE english TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US'";
+                run(postgres, create);
+                run(quorate, create);
             }
-            assertThat(differences).as("-Dquorate.seed=" + SEED).isEmpty();
-            run(quorate, "ADMIN CHECK TABLE heap, indexed, parted");
+            try (PostgresConnection postgres = server.connect("english");
+                    PostgresConnection quorate = new PostgresConnection(gateway, "english")) {
+                compare(
+                        postgres,
+                        quorate,
+                        tables("plain, id").replace(" COLLATE \"de-x-icu\"", ""),
+                        this::statement);
+                EqualityStatements equalities = new EqualityStatements(random);
+                compare(
+                        postgres,
+                        quorate,
+                        "DROP TABLE heap, indexed, parted;" + equalities.tables(),
+                        equalities::statement);
+            }
         }
+    }
+
+    /// @param statements gives one for the name of a table
+    private void compare(
+            PostgresConnection postgres,
+            PostgresConnection quorate,
+            String tables,
+            UnaryOperator<String> statements) {
+        run(postgres, tables);
+        // PostgreSQL 15 can prune the default partition wrongly, as for min() with an IN list.
+        run(postgres, "SET enable_partition_pruning = off");
+        run(quorate, tables);
+        run(quorate, "ALTER TABLE heap SPLIT AT RANDOM 2 SEED " + SEED);
+        run(quorate, "ALTER TABLE indexed SPLIT AT RANDOM 2 SEED " + SEED);
+        List<String> differences = new ArrayList<>();
+        for (int i = 0; i < QUERIES && differences.size() < 10; i++) {
+            if (i == QUERIES / 2) {
+                run(quorate, "ANALYZE");
+            }
+            run(quorate, setting());
+            String sql = statements.apply(pick("heap", "indexed", "indexed", "parted"));
+            Answer expected = postgres.ask(sql);
+            Answer actual = quorate.ask(sql);
+            assertThat(expected).as(sql).isInstanceOf(Answer.Rows.class);
+            if (!actual.equals(expected)) {
+                differences.add("%s\nPostgreSQL: %s\nQuorate: %s".formatted(sql, expected, actual));
+            }
+        }
+        assertThat(differences).as("-Dquorate.seed=" + SEED).isEmpty();
+        run(quorate, "ADMIN CHECK TABLE heap, indexed, parted");
     }
 
     private static void run(PostgresConnection connection, String sql) {
         assertThat(connection.ask(sql)).as(sql).isInstanceOf(Answer.Rows.class);
     }
 
-    private String tables() {
+    private String tables(String primaryKey) {
         String rows =
                 IntStream.range(0, ROWS)
                         .mapToObj(id -> "(%d, %s)".formatted(id, joined(4, this::wordOrNull)))
@@ -101,7 +128,7 @@ final class CollationsTest {
         CREATE COLLATION numbers (provider = icu, locale = 'und-u-kn-true-kf-upper');
         CREATE TABLE heap %1$s;
         CREATE TABLE indexed %1$s;
-        ALTER TABLE indexed ADD PRIMARY KEY (id);
+        ALTER TABLE indexed ADD PRIMARY KEY (%3$s);
         CREATE INDEX ON indexed (de);
         CREATE UNIQUE INDEX ON indexed (sv DESC NULLS LAST, id) INCLUDE (de);
         CREATE INDEX ON indexed (padded NULLS FIRST, de DESC);
@@ -114,10 +141,10 @@ final class CollationsTest {
         CREATE TABLE rest PARTITION OF parted DEFAULT;
         CREATE INDEX ON parted (de);
         INSERT INTO heap VALUES %2$s;
-        INSERT INTO indexed SELECT * FROM heap;
+        INSERT INTO indexed SELECT * FROM heap WHERE (%3$s) IS NOT NULL;
         INSERT INTO parted SELECT * FROM heap
         """
-                .formatted(COLUMNS, rows);
+                .formatted(COLUMNS, rows, primaryKey);
     }
 
     private String setting() {

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.BoundTable;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
@@ -13,6 +14,7 @@ import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.query.TableTrees;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.CollatedComparisons;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.catalog.Hierarchy;
@@ -23,7 +25,6 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.type.SqlType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -179,14 +180,18 @@ final class ReachedTables {
         for (int i = 0; i < key.columnIds().size(); i++) {
             int position = reference.table().positionOf(key.columnIds().get(i));
             ColumnDescriptor column = reference.table().columns().get(position);
-            SqlType referenced =
-                    table.columns().get(table.positionOf(key.referencedColumnIds().get(i))).type();
-            conditions.add(
+            ColumnDescriptor referenced =
+                    table.columns().get(table.positionOf(key.referencedColumnIds().get(i)));
+            Expr equal =
                     operators.infix(
                             "=",
                             new Expr.ColumnRef(position, column.type()),
-                            new Expr.Correlated(i, referenced),
-                            0));
+                            new Expr.Correlated(i, referenced.type()),
+                            0);
+            // The referenced column's collation decides.
+            conditions.add(
+                    new CollatedComparisons(binding, 0)
+                            .operator(equal, DeclaredType.PLAIN, DeclaredType.of(referenced)));
             domainChecks.add(domains.checked(new Expr.ColumnRef(position, column.type()), column));
             defaults.add(
                     setsDefaults(key)

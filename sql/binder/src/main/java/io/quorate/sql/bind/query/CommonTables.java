@@ -8,6 +8,7 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.CollatedSets;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Binding;
@@ -233,7 +234,10 @@ public final class CommonTables {
                         name,
                         union.all(),
                         base.rel(),
-                        stepOf(step, columns, name, union.position()).rel());
+                        stepOf(step, columns, name, union.position()).rel(),
+                        union.all()
+                                ? List.of()
+                                : new CollatedSets(binding, columns, union.position()).locales());
         requireSameCollations(columns, step.columns(), name, union.position());
         return new Bound(
                 new CommonTableDefinition(

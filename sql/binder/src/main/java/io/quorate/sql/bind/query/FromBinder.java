@@ -402,7 +402,7 @@ public final class FromBinder {
                             column instanceof ColumnDescriptor described
                                     ? described.id()
                                     : columns.size() + 1,
-                            DeclaredType.of(column)));
+                            DeclaredType.of(column, binding.context().schema())));
         }
         TableDescriptor table = relation instanceof TableDescriptor itself ? itself : null;
         boolean keyed = withKey && table != null;

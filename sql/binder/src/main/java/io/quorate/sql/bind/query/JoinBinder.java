@@ -8,6 +8,7 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.bind.query.FromBinder.Item;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.CollatedComparisons;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
@@ -145,7 +146,12 @@ final class JoinBinder {
         for (Name name : names) {
             Scope.Column one = only(left.columns(), name, "left");
             Scope.Column other = only(shifted.columns(), name, "right");
-            conditions.add(operators.infix("=", one.expr(), other.expr(), name.position()));
+            conditions.add(
+                    new CollatedComparisons(binding, name.position())
+                            .operator(
+                                    operators.infix("=", one.expr(), other.expr(), name.position()),
+                                    one.declared(),
+                                    other.declared()));
             merged.add(merged(kind, one, other, name));
             one.use();
             other.use();

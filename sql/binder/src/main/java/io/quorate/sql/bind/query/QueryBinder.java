@@ -10,6 +10,7 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.CollatedSets;
 import io.quorate.sql.bind.resolve.CollatedSort;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.FieldAccess;
@@ -323,6 +324,13 @@ public final class QueryBinder {
                 columns.add(
                         OutputColumn.computed(before.get(i).name(), types.get(i))
                                 .withDeclared(declared.ofColumn()));
+            }
+            if (!operation.all() || operation.kind() != Query.SetKind.UNION) {
+                CollatedSets sets = new CollatedSets(binding, columns, position);
+                if (sets.needsKeys()) {
+                    Rel.SetOperation plain = (Rel.SetOperation) balanced(run, branches);
+                    branches = new ArrayList<>(List.of(sets.lowered(plain)));
+                }
             }
         }
         return new BoundRel(balanced(run, branches), columns);

@@ -10,7 +10,9 @@ import io.quorate.sql.algebra.Rel.LockTarget;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.bind.query.Selection.Output;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.CollatedSets;
 import io.quorate.sql.bind.resolve.CollatedSort;
+import io.quorate.sql.bind.resolve.ComparedLocales;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.GroupingElements;
 import io.quorate.sql.bind.resolve.Sorting;
@@ -27,10 +29,12 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.SortItem;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.ValueLocales;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +50,7 @@ final class SelectBinder {
     private final RowLocks locks;
     private final Coercer coercer;
     private final Windows windows = new Windows();
+    private final Map<Expr, ValueLocales> groupLocales = new HashMap<>();
 
     SelectBinder(Binding binding, QueryBinder queries, RowLocks locks) {
         this.locks = locks;
@@ -109,7 +114,7 @@ final class SelectBinder {
             locks.refuseWith(unlockable, rel);
         }
         if (grouped) {
-            Grouping grouping = new Grouping(binding, scope, groupBy);
+            Grouping grouping = new Grouping(binding, scope, groupBy, groupLocales);
             expressions(block).forEach(grouping::collect);
             if (having != null) {
                 grouping.collect(having);
@@ -247,6 +252,11 @@ final class SelectBinder {
                         ? outputs.get(number).column().declared()
                         : binding.declaredType(expression);
         new Derivations(binding).requireNoConflict(declared.collation(), place);
+        ValueLocales locales = new ComparedLocales(binding).ofEquality(key.type(), declared, place);
+        // The same value under another collation is another key.
+        while (!groupLocales.computeIfAbsent(key, _ -> locales).equals(locales)) {
+            key = new Expr.Coalesce(List.of(key), key.type());
+        }
         return key;
     }
 
@@ -304,24 +314,32 @@ final class SelectBinder {
         return outputs.stream().map(Output::expr).filter(key::equals).findFirst().orElse(key);
     }
 
-    /// @param keys those of ORDER BY, then those that only DISTINCT ON needs
+    /// Of an item of ORDER BY or DISTINCT ON.
+    private DeclaredType declared(Expression written, List<OutputColumn> columns) {
+        int slot = Selection.outputSlot(written, columns, "ORDER BY");
+        return slot >= 0 ? columns.get(slot).declared() : binding.declaredType(written);
+    }
 
-    private CollatedSort sort(
-            Rel rel, int width, List<SortKey> keys, Query query, List<OutputColumn> columns) {
-        CollatedSort sort = new CollatedSort(binding, rel, width);
-        for (int i = 0; i < keys.size(); i++) {
-            if (i >= query.orderBy().size()) {
-                sort.add(keys.get(i), DeclaredType.PLAIN, query.position());
-                continue;
-            }
-            Expression written = query.orderBy().get(i).expression();
-            int slot = Selection.outputSlot(written, columns, "ORDER BY");
-            sort.add(
-                    keys.get(i),
-                    slot >= 0 ? columns.get(slot).declared() : binding.declaredType(written),
-                    written.position());
+    /// Sorts by the keys of DISTINCT ON too, so that equal rows are neighbours, and returns the slots to compare.
+    ///
+    /// @param slots of those keys among `expressions`
+    private List<Integer> distinctSlots(
+            Query.Select select,
+            List<Integer> slots,
+            List<Expr> expressions,
+            List<OutputColumn> columns,
+            CollatedSort sort) {
+        List<Integer> compared = new ArrayList<>();
+        for (int slot : slots) {
+            Expression written =
+                    Objects.requireNonNull(select.distinct()).on().get(compared.size());
+            compared.add(
+                    sort.addDistinct(
+                            new SortKey(slot, expressions.get(slot).type(), false, false),
+                            declared(written, columns),
+                            written.position()));
         }
-        return sort;
+        return compared;
     }
 
     /// All of the block's expressions but HAVING, which stands below the windows.
@@ -376,14 +394,6 @@ final class SelectBinder {
             distinctOn.add(slotOf(key, expressions));
         }
         checkDistinctOn(select, distinctOn, keys);
-        if (!keys.isEmpty()) {
-            // Sorted by all of them, equal rows are neighbours.
-            for (int slot : distinctOn) {
-                if (keys.stream().noneMatch(key -> key.slot() == slot)) {
-                    keys.add(new SortKey(slot, expressions.get(slot).type(), false, false));
-                }
-            }
-        }
         List<LockTarget> targets = new ArrayList<>();
         for (LockTarget target : locked) {
             targets.add(
@@ -397,26 +407,31 @@ final class SelectBinder {
                         && !keys.isEmpty()
                         && keys.stream()
                                 .noneMatch(key -> SetFunctions.occurIn(expressions.get(key.slot())))
+                        && block.distinctOn().stream().noneMatch(SetFunctions::occurIn)
                         && expressions.stream().anyMatch(SetFunctions::occurIn);
         List<Expr> postponed = setsLast ? postponeSets(expressions, visible) : null;
         Rel rel = SetFunctions.project(input, expressions);
+        List<OutputColumn> columns = block.outputs().stream().map(Output::column).toList();
         if (isPlainDistinct(select)) {
-            List<Integer> all = new ArrayList<>();
             for (int i = 0; i < visible; i++) {
                 Output output = block.outputs().get(i);
                 Sorting.requireEquality(output.expr().type(), output.position());
                 new Derivations(binding)
                         .requireNoConflict(
                                 output.column().declared().collation(), output.position());
-                all.add(i);
             }
-            rel = new Rel.Distinct(rel, all);
+            rel = new CollatedSets(binding, columns, select.position()).distinct(rel);
         }
-        List<OutputColumn> columns = block.outputs().stream().map(Output::column).toList();
-        CollatedSort sort = sort(rel, expressions.size(), keys, query, columns);
+
+        CollatedSort sort = new CollatedSort(binding, rel, expressions.size());
+        for (int i = 0; i < keys.size(); i++) {
+            Expression written = query.orderBy().get(i).expression();
+            sort.add(keys.get(i), declared(written, columns), written.position());
+        }
+        List<Integer> compared = distinctSlots(select, distinctOn, expressions, columns, sort);
         rel = sort.sorted();
         if (!distinctOn.isEmpty()) {
-            rel = new Rel.Distinct(rel, distinctOn.stream().map(sort::slotOf).toList());
+            rel = new Rel.Distinct(rel, compared);
         }
         if (!targets.isEmpty()) {
             rel = new Rel.LockRows(rel, targets);

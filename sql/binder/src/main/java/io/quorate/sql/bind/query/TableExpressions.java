@@ -170,6 +170,8 @@ public final class TableExpressions {
         Expression key = Parser.parseExpression(sql);
         Expr value = new ExpressionBinder(binding, scopeOf(table), Place.CHECK).bind(key);
         return new CollatedValue(
-                coercer.settled(value, key.position()), binding.declaredType(key).collation());
+                coercer.settled(value, key.position()),
+                binding.declaredType(key).collation(),
+                binding.context().schema().defaultLocale());
     }
 }

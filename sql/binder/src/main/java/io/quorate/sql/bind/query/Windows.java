@@ -76,7 +76,7 @@ final class Windows {
             Expr key = coercer.settled(inside.bind(each), each.position());
             Selection.refuseSets(List.of(List.of(key)), "window definitions", each.position());
             Sorting.requireEquality(key.type(), each.position());
-            partition.add(key);
+            partition.add(new CollationBinder(expressions.binding()).equalityKey(key, each));
         }
         List<AggregateCall.Order> order = new ArrayList<>();
         for (SortItem item : written.orderBy()) {

@@ -1,11 +1,15 @@
 package io.quorate.sql.bind.resolve;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.type.collation.ValueLocales;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,17 +18,21 @@ import java.util.Map;
 /// The sort of an ORDER BY. A column under an ICU collation is sorted by its key, which becomes a further column.
 public final class CollatedSort {
     private final CollationBinder collations;
+    private final ComparedLocales locales;
     private final Rel input;
     private final int width;
     private final List<SortKey> keys = new ArrayList<>();
     private final List<Expr> added = new ArrayList<>();
 
     /// For each column of the input that is sorted by, the one that it was first sorted by.
-    private final Map<Integer, Integer> slots = new HashMap<>();
+    private final Map<Integer, Sorted> slots = new HashMap<>();
+
+    private record Sorted(int slot, DeclaredType declared) {}
 
     /// @param width of the input
     public CollatedSort(Binding binding, Rel input, int width) {
         this.collations = new CollationBinder(binding);
+        this.locales = new ComparedLocales(binding);
         this.input = input;
         this.width = width;
     }
@@ -40,12 +48,36 @@ public final class CollatedSort {
                             width + added.size(), by.type(), key.descending(), key.nullsFirst()));
             added.add(by);
         }
-        slots.putIfAbsent(key.slot(), keys.getLast().slot());
+        slots.putIfAbsent(key.slot(), new Sorted(keys.getLast().slot(), declared));
     }
 
-    /// A column that is equal for the same rows as one of the input, and is a sort key if that is.
-    public int slotOf(int inputSlot) {
-        return slots.getOrDefault(inputSlot, inputSlot);
+    /// Adds a key of DISTINCT ON after those of ORDER BY, and returns a column that is equal for the same rows.
+    public int addDistinct(SortKey key, DeclaredType declared, int position) {
+        ValueLocales equality = locales.ofEquality(key.type(), declared, position);
+        if (keys.isEmpty() && equality.isEmpty()) {
+            return key.slot();
+        }
+        if (keys.isEmpty()) {
+            added.add(CollatedExprs.key(new Expr.ColumnRef(key.slot(), key.type()), equality));
+            return width + added.size() - 1;
+        }
+        Sorted sorted = slots.get(key.slot());
+        if (sorted == null) {
+            add(
+                    key,
+                    declared.hidesLocale() || !declared.collation().isDetermined()
+                            ? DeclaredType.PLAIN
+                            : declared,
+                    position);
+            return keys.getLast().slot();
+        }
+        if (!equality.equals(locales.ofEquality(key.type(), sorted.declared(), position))) {
+            throw Errors.error(
+                    ErrorCode.INVALID_COLUMN_REFERENCE,
+                    "SELECT DISTINCT ON expressions must match initial ORDER BY expressions",
+                    position);
+        }
+        return sorted.slot();
     }
 
     public boolean addsColumns() {

@@ -31,7 +31,9 @@ public record Derivations(Binding binding) {
         BindContext context = binding.context();
         Collation collation =
                 CollationNames.resolveFor(type, name, context.schema(), context.searchPath());
-        if (collation != null && context.schema().collation(collation.oid()) != null) {
+        if (collation != null
+                && (context.schema().collation(collation.oid()) != null
+                        || Collations.isExtended(collation))) {
             binding.record(found -> found.collation(name, collation.oid()));
         }
         return collation;
@@ -46,7 +48,9 @@ public record Derivations(Binding binding) {
         requireOneExplicit(input, written.position());
         if (Collation.appliesTo(type)) {
             binding.declare(
-                    written, declared.withCollation(result(written, declared.collation(), input)));
+                    written,
+                    declared.withCollation(result(written, declared.collation(), input))
+                            .ofType(type, binding.context().schema()));
         }
     }
 
@@ -147,6 +151,13 @@ public record Derivations(Binding binding) {
         if (!derivation.isDetermined()) {
             throw Derivation.undetermined(purpose);
         }
-        return Collation.localeOf(derivation.collation());
+        return localeOf(derivation.collation());
+    }
+
+    /// @param collation null for the default
+    public @Nullable IcuLocale localeOf(@Nullable Collation collation) {
+        return collation == null || collation.isDefault()
+                ? binding.context().schema().defaultLocale()
+                : collation.locale();
     }
 }

@@ -1,7 +1,8 @@
 package io.quorate.sql.bind.routine;
 
 import io.quorate.common.check.Check;
-import io.quorate.sql.bind.resolve.CollationBinder;
+import io.quorate.sql.bind.resolve.CollatedCalls;
+import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
@@ -12,13 +13,12 @@ import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.SqlFunction;
-import io.quorate.sql.function.resolve.Calls;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,11 +82,15 @@ final class UserAggregate implements Accumulator {
                         stateType,
                         aggregation.initial());
         // The name tells calls under different locales apart.
-        IcuLocale locale = Collation.localeOf(signature.collation());
+        IcuLocale locale = new Derivations(binding).localeOf(signature.collation());
         AggregateFunction function =
                 new AggregateFunction(
                         (int) routine.oid(),
-                        RoutineCalls.qualifiedName(routine) + (locale == null ? "" : "@" + locale),
+                        RoutineCalls.qualifiedName(routine)
+                                + (Objects.equals(
+                                                locale, binding.context().schema().defaultLocale())
+                                        ? ""
+                                        : "@" + Objects.toString(locale, "C")),
                         signature.argumentTypes(),
                         false,
                         signature.resultType(),
@@ -97,13 +101,12 @@ final class UserAggregate implements Accumulator {
 
     private static ResolvedFunction function(long oid, Signature signature, Binding binding) {
         if (binding.functions().byOid((int) oid) instanceof SqlFunction builtIn) {
-            CollationBinder.refuseOrderFunction(builtIn.name(), signature.collation(), 0);
+
             return new ResolvedFunction(
                     builtIn,
                     signature.argumentTypes(),
                     signature.resultType(),
-                    Calls.implementation(
-                            builtIn, signature.argumentTypes(), signature.resultType(), false));
+                    new CollatedCalls(binding).step(builtIn, signature));
         }
         RoutineDescriptor routine = binding.context().schema().routine(oid);
         if (routine == null) {

@@ -11,6 +11,9 @@ import io.quorate.sql.algebra.WindowCall;
 import io.quorate.sql.algebra.WindowFrame;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.function.ResolvedWindow;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.IcuLocale;
+import io.quorate.sql.type.collation.ValueLocales;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -31,6 +34,7 @@ public final class Grouping {
     private final Binding binding;
     private final Scope scope;
     private final List<List<Expr>> sets;
+    private final Map<Expr, ValueLocales> locales;
     // What the sets are made of, then the columns that those in every set determine.
     private final List<Expr> groups;
     private final int written;
@@ -45,7 +49,10 @@ public final class Grouping {
 
     /// @param scope of the block, for the primary keys of its tables
     /// @param sets of group expressions; at least one
-    public Grouping(Binding binding, Scope scope, List<List<Expr>> sets) {
+    /// @param locales the nondeterministic ones of each group expression
+    public Grouping(
+            Binding binding, Scope scope, List<List<Expr>> sets, Map<Expr, ValueLocales> locales) {
+        this.locales = locales;
         this.binding = binding;
         this.scope = scope;
         this.sets = sets;
@@ -148,10 +155,17 @@ public final class Grouping {
                 continue;
             }
             List<Expr> key = new ArrayList<>();
+            boolean isAsFine = true;
             for (int position : descriptor.positionsOf(descriptor.primary())) {
                 key.add(table.row().get(position).expr());
+                IcuLocale locale = localesOf(key.getLast()).locale();
+                isAsFine &=
+                        locale == null
+                                || locale.equals(
+                                        Collation.equalityOf(
+                                                descriptor.columns().get(position).collation()));
             }
-            if (key.stream().allMatch(this::isInEverySet)) {
+            if (isAsFine && key.stream().allMatch(this::isInEverySet)) {
                 if (!descriptor.isPartitioned()
                         && !binding.context().schema().childrenOf(descriptor).isEmpty()) {
                     inherited.computeIfAbsent(key, _ -> new ArrayList<>()).add(groups.size());
@@ -220,7 +234,7 @@ public final class Grouping {
         return "?";
     }
 
-    public Rel.Aggregate relation(Rel input) {
+    public Rel relation(Rel input) {
         List<List<Integer>> positions = new ArrayList<>();
         for (List<Expr> set : sets) {
             List<Integer> ofSet = new ArrayList<>();
@@ -234,11 +248,18 @@ public final class Grouping {
         List<Expr> groupKeys = new ArrayList<>(groups);
         Rel rows = withOneValuePerKey(input, groupKeys);
         SetFunctions keys = SetFunctions.expand(rows, groupKeys);
-        return new Rel.Aggregate(
-                keys.rel(),
-                keys.expressions(),
-                List.copyOf(calls),
-                new GroupingSets(positions, questions));
+        Rel.Aggregate plain =
+                new Rel.Aggregate(
+                        keys.rel(),
+                        keys.expressions(),
+                        List.copyOf(calls),
+                        new GroupingSets(positions, questions));
+        return CollatedGroups.lowered(
+                plain, groups.stream().map(this::localesOf).toList(), binding.functions());
+    }
+
+    private ValueLocales localesOf(Expr group) {
+        return locales.getOrDefault(group, ValueLocales.NONE);
     }
 
     /// The same expression over the rows of the groups.

@@ -3,6 +3,8 @@ package io.quorate.sql.catalog.codec;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +23,9 @@ final class CollationCodec {
     static void writeFlagged(int value, @Nullable Collation collation, ByteWriter out) {
         out.putByte(collation == null ? value : value | FOLLOWS);
         if (collation != null) {
-            IcuLocale locale = collation.locale();
+
             out.putVarLong(collation.oid());
-            DescriptorCodec.writeOptional(
-                    locale == null ? null : ByteSlice.utf8(locale.name()), out);
+            writeLocale(collation.locale(), out);
         }
     }
 
@@ -34,9 +35,38 @@ final class CollationCodec {
             return new Flagged(value, null);
         }
         long oid = in.getVarLong();
-        ByteSlice locale = DescriptorCodec.readOptional(in);
-        return new Flagged(
-                value & ~FOLLOWS,
-                new Collation(oid, locale == null ? null : new IcuLocale(locale.toUtf8())));
+
+        return new Flagged(value & ~FOLLOWS, new Collation(oid, readLocale(in)));
+    }
+
+    static void writeField(TypeDescriptor.FieldCollation field, ByteWriter out) {
+        out.putVarInt(field.number());
+        out.putVarLong(field.collation().oid());
+        writeLocale(field.collation().locale(), out);
+    }
+
+    static TypeDescriptor.FieldCollation readField(ByteReader in) {
+        return new TypeDescriptor.FieldCollation(
+                in.getVarInt(), new Collation(in.getVarLong(), readLocale(in)));
+    }
+
+    static void write(DatabaseLocale locale, ByteWriter out) {
+        out.putBytes(ByteSlice.utf8(locale.collate()));
+        out.putBytes(ByteSlice.utf8(locale.ctype()));
+        writeLocale(locale.locale(), out);
+    }
+
+    static DatabaseLocale readDatabaseLocale(ByteReader in) {
+        return new DatabaseLocale(in.getBytes().toUtf8(), in.getBytes().toUtf8(), readLocale(in));
+    }
+
+    private static void writeLocale(@Nullable IcuLocale locale, ByteWriter out) {
+        DescriptorCodec.writeOptional(
+                locale == null ? null : ByteSlice.utf8(locale.encoded()), out);
+    }
+
+    private static @Nullable IcuLocale readLocale(ByteReader in) {
+        ByteSlice encoded = DescriptorCodec.readOptional(in);
+        return encoded == null ? null : IcuLocale.decode(encoded.toUtf8());
     }
 }

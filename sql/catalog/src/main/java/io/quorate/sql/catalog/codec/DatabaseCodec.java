@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.copy.RecordCopy;
+import io.quorate.sql.catalog.part.DatabaseLocale;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +27,12 @@ public final class DatabaseCodec {
     private static final Codec<List<TextSearchDescriptor>> CONFIGURATIONS =
             Codecs.list(TextSearchDescriptor.class);
 
-    /// The components that every release reads. The other two follow only if they are in use.
+    /// The components that every release reads. The others follow only if they are in use.
     private static final Codec<DatabaseDescriptor> HEAD =
             Codecs.record(DatabaseDescriptor.class)
                     .without("searchConfigurations", List.of())
-                    .without("replication", Replication.NONE);
+                    .without("replication", Replication.NONE)
+                    .without("locale", DatabaseLocale.C);
 
     private DatabaseCodec() {}
 
@@ -43,12 +45,16 @@ public final class DatabaseCodec {
             return out.toSlice();
         }
         HEAD.write(database, out);
+        boolean hasLocale = !database.locale().equals(DatabaseLocale.C);
         boolean replicates = !database.replication().equals(Replication.NONE);
-        if (replicates || !database.searchConfigurations().isEmpty()) {
+        if (hasLocale || replicates || !database.searchConfigurations().isEmpty()) {
             CONFIGURATIONS.write(database.searchConfigurations(), out);
         }
-        if (replicates) {
+        if (hasLocale || replicates) {
             REPLICATION.write(database.replication(), out);
+        }
+        if (hasLocale) {
+            CollationCodec.write(database.locale(), out);
         }
         return out.toSlice();
     }
@@ -71,6 +77,11 @@ public final class DatabaseCodec {
                         .to(CONFIGURATIONS.read(in))
                         .set(DatabaseDescriptor::replication)
                         .to(in.remaining() == 0 ? Replication.NONE : REPLICATION.read(in))
+                        .set(DatabaseDescriptor::locale)
+                        .to(
+                                in.remaining() == 0
+                                        ? DatabaseLocale.C
+                                        : CollationCodec.readDatabaseLocale(in))
                         .build();
     }
 }

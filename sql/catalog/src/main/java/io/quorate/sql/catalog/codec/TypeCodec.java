@@ -54,6 +54,9 @@ public final class TypeCodec {
                 if (!made.domains().isEmpty()) {
                     FIELD_DOMAINS.write(made.domains(), out);
                 }
+                if (!made.collations().isEmpty()) {
+                    DescriptorCodec.writeList(made.collations(), out, CollationCodec::writeField);
+                }
             }
             case DomainType made -> {
                 DescriptorCodec.writeType(made.type(), out);
@@ -89,7 +92,10 @@ public final class TypeCodec {
                             DescriptorCodec.readList(in, DescriptorCodec::readField),
                             in.getVarInt(),
                             in.getVarLong(),
-                            kind == COMPOSITE ? List.of() : FIELD_DOMAINS.read(in));
+                            kind == COMPOSITE ? List.of() : FIELD_DOMAINS.read(in),
+                            in.remaining() == 0
+                                    ? List.of()
+                                    : DescriptorCodec.readList(in, CollationCodec::readField));
             case DOMAIN, NESTED_DOMAIN -> {
                 SqlType type = DescriptorCodec.readType(in);
                 CollationCodec.Flagged notNull = CollationCodec.readFlagged(in);

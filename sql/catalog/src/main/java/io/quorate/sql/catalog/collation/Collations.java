@@ -10,10 +10,12 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +38,46 @@ public final class Collations {
                     byCodePoint(951, "POSIX", "POSIX"),
                     byCodePoint(12_340, "ucs_basic", "C"),
                     byCodePoint(12_341, "C.utf8", "C.utf8"));
+
+    /// Those that PostgreSQL 16 to 18 added.
+    private static final List<CollationDescriptor> OF_NEWER_POSTGRES =
+            List.of(
+                    byCodePoint(811, "pg_c_utf8", "C.utf8"),
+                    new CollationDescriptor(963, Schema.PG_CATALOG, "unicode", true, "und"),
+                    byCodePoint(6411, "pg_unicode_fast", "C.utf8"));
+
+    private static final long FIRST_LIBC_OID = 14_000;
+    private static final Pattern LIBC_NAME =
+            Pattern.compile("[a-z]{2,3}_[A-Z]{2}(\\.utf8|\\.UTF-8)?");
+
+    /// The names that the C library has for ICU's locales, such as `en_US` and `en_US.utf8`. Loaded on first use.
+    private static final class Libc {
+        static final List<CollationDescriptor> ALL = all();
+        static final Map<String, CollationDescriptor> BY_NAME =
+                ALL.stream()
+                        .collect(
+                                Collectors.toUnmodifiableMap(
+                                        CollationDescriptor::name, each -> each));
+
+        private static List<CollationDescriptor> all() {
+            List<CollationDescriptor> all = new ArrayList<>();
+            Stream.of(ULocale.getAvailableLocales())
+                    .map(locale -> locale.getLanguage() + "_" + locale.getCountry())
+                    .filter(LIBC_NAME.asMatchPredicate())
+                    .distinct()
+                    .sorted()
+                    .flatMap(name -> Stream.of(name, name + ".utf8"))
+                    .forEachOrdered(name ->
+                            all.add(
+                                    new CollationDescriptor(
+                                            FIRST_LIBC_OID + all.size(),
+                                            Schema.PG_CATALOG,
+                                            name,
+                                            false,
+                                            name)));
+            return List.copyOf(all);
+        }
+    }
 
     /// A COLLATE clause in bound SQL that cluster version 2 cannot read, unless it names a user's collation.
     private static final Pattern NEWER_CLAUSE =
@@ -81,12 +123,14 @@ public final class Collations {
 
     /// In order of oid.
     public static List<CollationDescriptor> all(Schema schema) {
-        return Stream.of(BY_CODE_POINT, Icu.ALL, schema.collations())
+        return Stream.of(BY_CODE_POINT, OF_NEWER_POSTGRES, Icu.ALL, Libc.ALL, schema.collations())
                 .flatMap(Collection::stream)
+                .sorted(Comparator.comparingLong(CollationDescriptor::oid))
                 .toList();
     }
 
-    /// Predefined collations come before the search path.
+    /// Predefined collations come before the search path. Those of cluster version 4 come after it, since users
+    /// may have taken their names.
     ///
     /// @param namespace null unless the name is qualified
     public static @Nullable CollationDescriptor find(
@@ -95,7 +139,41 @@ public final class Collations {
                 namespace == null || namespace.equals(Schema.PG_CATALOG) || isOlderName(name)
                         ? predefined(name)
                         : null;
-        return predefined != null ? predefined : schema.findCollation(namespace, name, searchPath);
+        CollationDescriptor found =
+                predefined != null ? predefined : schema.findCollation(namespace, name, searchPath);
+        return found == null && (namespace == null || namespace.equals(Schema.PG_CATALOG))
+                ? extended(name)
+                : found;
+    }
+
+    private static @Nullable CollationDescriptor extended(String name) {
+        return LIBC_NAME.matcher(name).matches()
+                ? Libc.BY_NAME.get(name.replace("UTF-8", "utf8"))
+                : OF_NEWER_POSTGRES.stream()
+                        .filter(each -> each.name().equals(name))
+                        .findAny()
+                        .orElse(null);
+    }
+
+    /// Whether it needs [ClusterFeature#LOCALES].
+    public static boolean isExtended(Collation collation) {
+        IcuLocale locale = collation.locale();
+        return (locale != null && locale.isExtended())
+                || OF_NEWER_POSTGRES.stream().anyMatch(each -> each.oid() == collation.oid());
+    }
+
+    /// The collation by which values sort, in which the default has the database's locale.
+    ///
+    /// @param collation null for that of the type
+    public static @Nullable Collation effective(
+            SqlType type, @Nullable Collation collation, Schema schema) {
+        return Collation.effective(type, collation, schema.defaultLocale());
+    }
+
+    /// As [Collation#conflict], for two columns of a type in this database.
+    public static boolean differ(
+            SqlType type, @Nullable Collation one, @Nullable Collation other, Schema schema) {
+        return Collation.conflict(effective(type, one, schema), effective(type, other, schema));
     }
 
     private static @Nullable CollationDescriptor predefined(String name) {
@@ -117,7 +195,18 @@ public final class Collations {
                 return each;
             }
         }
-        return oid >= FIRST_ICU_OID && oid < FIRST_ICU_OID + Icu.ALL.size()
+        if (oid < FIRST_ICU_OID) {
+            return OF_NEWER_POSTGRES.stream()
+                    .filter(each -> each.oid() == oid)
+                    .findAny()
+                    .orElse(null);
+        }
+        if (oid >= FIRST_LIBC_OID) {
+            return oid < FIRST_LIBC_OID + Libc.ALL.size()
+                    ? Libc.ALL.get((int) (oid - FIRST_LIBC_OID))
+                    : null;
+        }
+        return oid < FIRST_ICU_OID + Icu.ALL.size()
                 ? Icu.ALL.get((int) (oid - FIRST_ICU_OID))
                 : null;
     }
@@ -129,7 +218,9 @@ public final class Collations {
     }
 
     private static CollationDescriptor named(IcuLocale locale) {
-        return Icu.BY_NAME.getOrDefault(locale.name() + ICU_SUFFIX, Icu.ALL.getFirst());
+        return locale.isLibc()
+                ? Libc.BY_NAME.getOrDefault(locale.name(), Icu.ALL.getFirst())
+                : Icu.BY_NAME.getOrDefault(locale.name() + ICU_SUFFIX, Icu.ALL.getFirst());
     }
 
     /// A temporary table may outlive its collation, and ICU may stop listing a locale. A predefined collation then

@@ -1,6 +1,7 @@
 package io.quorate.sql.catalog.part;
 
 import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.IcuLocale;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +18,9 @@ public enum AccessMethod {
         }
 
         @Override
-        public @Nullable Collation defaultCollation(ColumnDescriptor column) {
-            return ColumnOrder.of(column).collation();
+        public @Nullable Collation defaultCollation(
+                ColumnDescriptor column, @Nullable IcuLocale ofDatabase) {
+            return ColumnOrder.of(column, ofDatabase).collation();
         }
     },
 
@@ -31,7 +33,8 @@ public enum AccessMethod {
         }
 
         @Override
-        public @Nullable Collation defaultCollation(ColumnDescriptor column) {
+        public @Nullable Collation defaultCollation(
+                ColumnDescriptor column, @Nullable IcuLocale ofDatabase) {
             return null;
         }
     };
@@ -63,5 +66,6 @@ public enum AccessMethod {
             List<ColumnDescriptor> columns, IndexDescriptor index);
 
     /// The [ColumnOrder#collation] of a column that has no COLLATE clause in the index.
-    public abstract @Nullable Collation defaultCollation(ColumnDescriptor column);
+    public abstract @Nullable Collation defaultCollation(
+            ColumnDescriptor column, @Nullable IcuLocale ofDatabase);
 }

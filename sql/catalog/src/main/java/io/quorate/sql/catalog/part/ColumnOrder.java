@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// How an index sorts one of its columns.
 ///
-/// @param collation null for the order of the column's type, which is by code point for strings. So sort primary keys
-///     under any collation, and all columns that have neither a locale nor a COLLATE clause in the index
+/// @param collation null for the order of the column's type, which is by code point for strings. So sort all columns
+///     that have neither a locale nor a COLLATE clause in the index. The default collation has the database's locale here
 public record ColumnOrder(boolean descending, boolean nullsFirst, @Nullable Collation collation) {
     public static final ColumnOrder ASCENDING = new ColumnOrder(false, false);
 
@@ -24,10 +24,22 @@ public record ColumnOrder(boolean descending, boolean nullsFirst, @Nullable Coll
     }
 
     /// That of a column in a secondary index that asks for no other.
-    public static ColumnOrder of(ColumnDescriptor column) {
-        return Collation.localeOf(column.collation()) != null && column.type().kind().isString()
-                ? ASCENDING.withCollation(column.collation())
+    ///
+    /// @param ofDatabase the default locale; null for none
+    public static ColumnOrder of(ColumnDescriptor column, @Nullable IcuLocale ofDatabase) {
+        Collation collation = Collation.effective(column.type(), column.collation(), ofDatabase);
+        return Collation.localeOf(collation) != null && column.type().kind().isString()
+                ? ASCENDING.withCollation(collation)
                 : ASCENDING;
+    }
+
+    /// That of a column in a primary key. In a database without a locale it ignores deterministic collations, so that
+    /// new tables match those of older releases as partitions and in co-location groups.
+    public static ColumnOrder inPrimaryKey(
+            ColumnDescriptor column, @Nullable IcuLocale ofDatabase) {
+        return ofDatabase == null && Collation.equalityOf(column.collation()) == null
+                ? ASCENDING
+                : of(column, ofDatabase);
     }
 
     public ColumnOrder withCollation(@Nullable Collation newCollation) {
@@ -36,7 +48,12 @@ public record ColumnOrder(boolean descending, boolean nullsFirst, @Nullable Coll
 
     /// Null unless the index gives the column another collation than it has.
     public @Nullable Collation ownCollation(ColumnDescriptor column) {
-        return Objects.equals(collation, column.collation()) ? null : collation;
+        boolean isDefaultOfBoth =
+                collation != null
+                        && collation.isDefault()
+                        && column.collation() == null
+                        && Collation.followsDefault(column.type());
+        return isDefaultOfBoth || Objects.equals(collation, column.collation()) ? null : collation;
     }
 
     /// The locale by which the keys of such values sort. Arrays are stored in the order of their type.

@@ -294,13 +294,7 @@ public record IndexDescriptor(
 
     /// Serving a constraint of that name, and named after it.
     public IndexDescriptor asConstraint(String newName, boolean isPrimary) {
-        IndexDescriptor ordered =
-                isPrimary
-                        ? withoutIcuVersion()
-                                .withOrders(
-                                        Collections.nCopies(orders.size(), ColumnOrder.ASCENDING))
-                        : this;
-        return RecordCopy.of(ordered.withName(newName))
+        return RecordCopy.of(withName(newName))
                 .set(IndexDescriptor::constraint)
                 .to(newName)
                 .set(IndexDescriptor::primary)

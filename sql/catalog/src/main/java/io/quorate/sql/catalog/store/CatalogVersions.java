@@ -4,6 +4,7 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Publication;
@@ -17,6 +18,7 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
@@ -26,6 +28,7 @@ import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
+import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
 import java.util.List;
@@ -71,6 +74,7 @@ public final class CatalogVersions {
         addSettings(catalog.settings());
         for (DatabaseDescriptor database : catalog.databases()) {
             addSettings(database.settings());
+            required.addIf(!database.locale().equals(DatabaseLocale.C), ClusterFeature.LOCALES);
             database.embedded().forEach(this::addObject);
             required.addIf(
                     !database.replication().equals(Replication.NONE),
@@ -102,6 +106,7 @@ public final class CatalogVersions {
                     required.addIf(
                             publication.includesGenerated(),
                             ClusterFeature.PUBLISHED_GENERATED_COLUMNS);
+            case CollationDescriptor collation -> add(collation.collation());
             case TypeDescriptor type -> add(type);
             case RoutineDescriptor routine -> add(routine);
             case DatabaseDescriptor.Extension extension -> add(AvailableExtension.of(extension));
@@ -109,7 +114,13 @@ public final class CatalogVersions {
         }
     }
 
+    private void add(@Nullable Collation collation) {
+        required.addIf(
+                collation != null && Collations.isExtended(collation), ClusterFeature.LOCALES);
+    }
+
     private void add(TableDescriptor table) {
+        table.collations().forEach(this::add);
         for (IndexDescriptor index : table.indexes()) {
             required.addIf(index.nullsNotDistinct(), ClusterFeature.NULLS_NOT_DISTINCT);
             required.addIf(!index.attributes().isEmpty(), ClusterFeature.INDEX_ATTRIBUTES);
@@ -166,7 +177,12 @@ public final class CatalogVersions {
 
     private void add(TypeDescriptor type) {
         required.add(type.type());
+        required.addIf(
+                type instanceof TypeDescriptor.CompositeType composite
+                        && !composite.collations().isEmpty(),
+                ClusterFeature.LOCALES);
         if (type instanceof TypeDescriptor.DomainType domain) {
+            add(domain.collation());
             addConstants(domain.defaultSql());
             domain.checks().forEach(check -> addConstants(check.expressionSql()));
         }

@@ -22,10 +22,18 @@ public final class IndexRebuilds {
         this.meta = meta;
     }
 
-    /// Rebuilds all secondary indexes. The rows stay in their regions.
+    /// Rebuilds all secondary indexes. The rows stay in their regions, unless another version of ICU made their keys.
     public void rebuildTables(List<TableDescriptor> tables, DdlSession session) {
+        for (TableDescriptor table : tables) {
+            if (table.primary().isOutdated()) {
+                rebuildIndex(table, table.primary().name(), session);
+            }
+        }
         List<TableDescriptor> indexed =
-                tables.stream().filter(table -> !table.secondary().isEmpty()).toList();
+                tables.stream()
+                        .filter(table ->
+                                !table.primary().isOutdated() && !table.secondary().isEmpty())
+                        .toList();
         if (indexed.isEmpty()) {
             return;
         }

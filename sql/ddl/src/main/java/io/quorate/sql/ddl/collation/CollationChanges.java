@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.collation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.ObjectStatement;
@@ -10,17 +11,15 @@ import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.collation.Collation;
-import io.quorate.sql.type.collation.IcuLocale;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// The options of CREATE COLLATION, and REFRESH VERSION.
 public record CollationChanges(DdlSession session) {
-    private static final int LOCALE_LENGTH_MAX = 255;
+
     private static final Set<String> OPTIONS =
             Set.of(
                     "provider",
@@ -29,14 +28,20 @@ public record CollationChanges(DdlSession session) {
                     "lc_ctype",
                     "deterministic",
                     "version",
+                    "rules",
                     "from");
-    private static final Pattern BY_CODE_POINT = Pattern.compile("C|POSIX|C\\.(?i:utf-?8)");
 
     /// Builds the descriptor of a new collation.
     public CollationDescriptor define(ObjectStatement.CreateObject statement, String namespace) {
         CollationDescriptor like = definition(statement);
+        ColumnCollations.announce(like.collation().locale(), session);
         return new CollationDescriptor(
-                session.newId(), namespace, statement.name().last(), like.isIcu(), like.locale());
+                session.newId(),
+                namespace,
+                statement.name().last(),
+                like.isIcu(),
+                like.locale(),
+                like.isNondeterministic());
     }
 
     /// A collation with the provider and locale that the statement asks for.
@@ -58,22 +63,29 @@ public record CollationChanges(DdlSession session) {
             throw redundant()
                     .withDetail("LOCALE cannot be specified together with LC_COLLATE or LC_CTYPE.");
         }
-        boolean isIcu = isIcu(options.get("provider"));
-        String locale = isIcu ? icuLocale(options) : libcLocale(options);
+        String provider = options.containsKey("provider") ? required(options, "provider") : "libc";
+        boolean isIcu = provider.equalsIgnoreCase("icu");
+        String locale =
+                switch (provider.toLowerCase(Locale.ROOT)) {
+                    case "icu" ->
+                            LocaleOptions.icu(required(options, "locale"), options.get("rules"));
+                    case "libc" -> libcLocale(options);
+                    case "builtin" ->
+                            new LocaleOptions(session).builtin(required(options, "locale"));
+                    default -> throw invalid("unrecognized collation provider: " + provider);
+                };
+        LocaleOptions.refuseUnless(provider, "ICU", options.get("rules"), "ICU rules");
         Option deterministic = options.get("deterministic");
-        if (deterministic != null && !deterministic.flag()) {
-            throw isIcu
-                    ? DdlErrors.unsupported(
-                                    "a nondeterministic collation", deterministic.position())
-                            .withHint("Use the type citext, or a unique index on lower(column).")
-                    : new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "nondeterministic collations not supported with this provider");
+        boolean isNondeterministic = deterministic != null && !deterministic.flag();
+        if (isNondeterministic && !isIcu) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "nondeterministic collations not supported with this provider");
         }
         if (options.containsKey("version")) {
             session.notice("01000", "VERSION has no effect: each index records its own");
         }
-        return new CollationDescriptor(0, "", "", isIcu, locale);
+        return new CollationDescriptor(0, "", "", isIcu, locale, isNondeterministic);
     }
 
     private CollationDescriptor copied(QualifiedName name) {
@@ -100,33 +112,16 @@ public record CollationChanges(DdlSession session) {
         return byName;
     }
 
-    private static boolean isIcu(@Nullable Option provider) {
-        String name = provider == null ? "libc" : provider.text();
-        if (!name.equalsIgnoreCase("icu") && !name.equalsIgnoreCase("libc")) {
-            throw invalid("unrecognized collation provider: " + name);
-        }
-        return name.equalsIgnoreCase("icu");
-    }
-
-    private static String icuLocale(Map<String, Option> options) {
-        String locale = required(options, "locale");
-        if (locale.length() > LOCALE_LENGTH_MAX) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_PARAMETER_VALUE,
-                    "a locale has at most " + LOCALE_LENGTH_MAX + " characters");
-        }
-        new IcuLocale(locale).requireValid();
-        return locale;
-    }
-
     private static String libcLocale(Map<String, Option> options) {
         List<String> locales =
                 options.containsKey("locale")
                         ? List.of(required(options, "locale"))
                         : List.of(required(options, "lc_collate"), required(options, "lc_ctype"));
         for (String locale : locales) {
-            if (!BY_CODE_POINT.matcher(locale).matches()) {
-                throw CollationNames.systemLocale(locale);
+            if (!LocaleOptions.isLibc(locale)) {
+                throw new QuorateException(
+                        ErrorCode.INVALID_PARAMETER_VALUE,
+                        "could not create locale \"" + locale + "\": unknown name");
             }
         }
         return locales.getFirst();

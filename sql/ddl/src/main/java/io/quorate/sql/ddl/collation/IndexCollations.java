@@ -1,21 +1,27 @@
 package io.quorate.sql.ddl.collation;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.CollatedValue;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.bind.resolve.PatternClasses;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
+import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.Derivation;
+import io.quorate.sql.type.collation.IcuLocale;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -53,9 +59,11 @@ public final class IndexCollations {
                     && !bound(column, table, session).collation().isDetermined()) {
                 throw Derivation.undetermined("index expression");
             }
-            orders.add(order.withCollation(recorded(written, column, index)));
+            orders.add(order.withCollation(recorded(written, column, index, session)));
         }
-        return marked(index.withOrders(orders), table, session);
+        IndexDescriptor ordered = index.withOrders(orders);
+        requireEnforceable(ordered, table);
+        return marked(ordered, table, session);
     }
 
     /// The operator classes for patterns sort by code point, whatever the column's collation.
@@ -65,25 +73,86 @@ public final class IndexCollations {
         Collation named =
                 name == null ? null : ColumnCollations.named(name, column.type(), session);
         QualifiedName operatorClass = element.operatorClass();
-        return operatorClass != null
-                        && operatorClass.last().endsWith("_pattern_ops")
-                        && Collation.localeOf(named == null ? column.collation() : named) != null
-                ? Collation.C
-                : named;
+        if (operatorClass == null || !operatorClass.last().endsWith("_pattern_ops")) {
+            return named;
+        }
+        IcuLocale locale =
+                ColumnCollations.localeOf(
+                        column.type(), named == null ? column.collation() : named, session);
+        if (locale != null && !locale.isDeterministic()) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "nondeterministic collations are not supported for operator class \""
+                            + operatorClass.last()
+                            + "\"");
+        }
+        return locale == null ? named : Collation.C;
+    }
+
+    /// The order of a column in the index of a PRIMARY KEY or UNIQUE constraint.
+    public static ColumnOrder inKey(
+            ColumnDescriptor column, boolean isPrimary, DdlSession session) {
+        refuseArray(column, column.collation());
+        IcuLocale ofDatabase = session.changes().known().defaultLocale();
+        return isPrimary
+                ? ColumnOrder.inPrimaryKey(column, ofDatabase)
+                : ColumnOrder.of(column, ofDatabase);
+    }
+
+    /// An index with the orders of a primary key, for rows that are yet to be written.
+    public static IndexDescriptor asPrimary(
+            IndexDescriptor index, TableDescriptor table, DdlSession session) {
+        return index.withoutIcuVersion()
+                .withOrders(
+                        table.columnsOf(index).stream()
+                                .limit(index.columnIds().size())
+                                .map(column -> inKey(column, true, session))
+                                .toList());
+    }
+
+    /// 0A000 for a unique index that would miss duplicates under a nondeterministic collation.
+    public static void requireEnforceable(IndexDescriptor index, TableDescriptor table) {
+        for (int i = 0;
+                (index.isDistinct() || index.isExclusion()) && i < index.orders().size();
+                i++) {
+            ColumnDescriptor column = table.columnsOf(index).get(i);
+            Collation own = index.orders().get(i).collation();
+            refuseArray(column, own == null ? column.collation() : own);
+            IcuLocale equality = Collation.equalityOf(own);
+            if (table.hasPartitionKey()
+                    && equality != null
+                    && !equality.equals(Collation.equalityOf(column.collation()))) {
+                throw DdlErrors.unsupported(
+                        "a unique index on a partitioned table with another nondeterministic collation than its column",
+                        0);
+            }
+        }
+    }
+
+    /// The keys of arrays ignore collations.
+    private static void refuseArray(ColumnDescriptor column, @Nullable Collation collation) {
+        if (column.type().isArray() && Collation.equalityOf(collation) != null) {
+            throw DdlErrors.unsupported(
+                    "a unique key on an array with a nondeterministic collation", 0);
+        }
     }
 
     /// See [ColumnOrder#collation].
     ///
     /// @param written null for the column's
     private static @Nullable Collation recorded(
-            @Nullable Collation written, ColumnDescriptor column, IndexDescriptor index) {
+            @Nullable Collation written,
+            ColumnDescriptor column,
+            IndexDescriptor index,
+            DdlSession session) {
+        Schema schema = session.changes().known();
         if (written != null
                 && Collation.appliesTo(column.type())
                 && !written.equals(
                         Objects.requireNonNullElse(column.collation(), Collation.DEFAULT))) {
-            return written;
+            return Collations.effective(column.type(), written, schema);
         }
-        return index.method().defaultCollation(column);
+        return index.method().defaultCollation(column, schema.defaultLocale());
     }
 
     /// After ALTER COLUMN … TYPE: an index column follows its table column, unless it has a collation of its own.
@@ -100,28 +169,40 @@ public final class IndexCollations {
                 Collation own = order.ownCollation(before.columnsOf(index).get(orders.size()));
                 orders.add(
                         order.withCollation(
-                                recorded(own, after.columnsOf(index).get(orders.size()), index)));
+                                recorded(
+                                        own,
+                                        after.columnsOf(index).get(orders.size()),
+                                        index,
+                                        session)));
             }
+            requireEnforceable(index.withOrders(orders), after);
             // An index that is not rebuilt keeps the version of its entries.
             indexes.add(
-                    keepsOrder(before, after)
+                    keepsOrder(before, after, session)
                             ? index.withOrders(orders)
                             : marked(index.withoutIcuVersion().withOrders(orders), after, session));
         }
-        return after.withSecondary(indexes);
+        IndexDescriptor primary = asPrimary(after.primary(), after, session);
+        return after.withSecondary(indexes)
+                .withPrimary(
+                        keepsOrder(before, after, session)
+                                ? after.primary().withOrders(primary.orders())
+                                : primary);
     }
 
     /// Whether the columns of two versions of a table have the same locales. If not, the rows must be indexed and
     /// checked again.
-    public static boolean keepsOrder(TableDescriptor before, TableDescriptor after) {
-        return after.columns().stream()
-                .allMatch(column ->
-                        Objects.equals(
-                                Collation.localeOf(column.collation()),
-                                Collation.localeOf(
-                                        before.columns()
-                                                .get(before.positionOf(column.id()))
-                                                .collation())));
+    public static boolean keepsOrder(
+            TableDescriptor before, TableDescriptor after, DdlSession session) {
+        for (ColumnDescriptor column : after.columns()) {
+            ColumnDescriptor old = before.columns().get(before.positionOf(column.id()));
+            if (!Objects.equals(
+                    ColumnCollations.localeOf(column.type(), column.collation(), session),
+                    ColumnCollations.localeOf(old.type(), old.collation(), session))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Gives Unicode character classes to an index whose entries are yet to be written, if it can use them.
@@ -146,7 +227,9 @@ public final class IndexCollations {
         for (ColumnDescriptor column : table.columns()) {
             if (column.isHidden()
                     && index.isAbout(column.id())
-                    && CollatedExprs.usesIcu(bound(column, table, session).value())) {
+                    && CollatedExprs.usesIcu(
+                            bound(column, table, session).value(),
+                            session.changes().known().defaultLocale())) {
                 return index.with(IndexAttribute.IcuVersion.CURRENT);
             }
         }

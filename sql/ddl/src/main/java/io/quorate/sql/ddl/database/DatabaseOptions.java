@@ -2,20 +2,25 @@ package io.quorate.sql.ddl.database;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.part.DatabaseLocale;
+import io.quorate.sql.ddl.collation.LocaleOptions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Option;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The options of CREATE DATABASE and ALTER DATABASE. Every database is UTF8 and sorts by code point,
-/// so the options about that are accepted where they say the same.
+/// The options of CREATE DATABASE and ALTER DATABASE. Every database is UTF8.
 final class DatabaseOptions {
     private static final Set<String> OF_ALTER =
             Set.of("connection_limit", "allow_connections", "is_template");
@@ -28,11 +33,13 @@ final class DatabaseOptions {
                     "lc_collate",
                     "lc_ctype",
                     "locale_provider",
+                    "icu_locale",
+                    "icu_rules",
+                    "builtin_locale",
+                    "collation_version",
                     "tablespace",
                     "strategy");
-    private static final Set<String> UNSUPPORTED =
-            Set.of("icu_locale", "collation_version", "oid", "location");
-    private static final Set<String> LOCALES = Set.of("c", "posix", "c.utf-8", "c.utf8");
+    private static final Set<String> UNSUPPORTED = Set.of("oid", "location");
 
     /// Without those that say DEFAULT.
     private final Map<String, Option> options = new TreeMap<>();
@@ -69,6 +76,30 @@ final class DatabaseOptions {
         return owner == null ? null : new Name(owner.text(), owner.position());
     }
 
+    /// A template with objects passes on its locale, by which its indexes, checks and partitions were computed.
+    DatabaseLocale locale(Schema template, DdlSession session) {
+        DatabaseLocale old = template.database().locale();
+        DatabaseLocale locale = new LocaleOptions(session).ofDatabase(options, old);
+        if (!Objects.equals(locale.locale(), old.locale())
+                && !(template.tables().isEmpty()
+                        && template.views().isEmpty()
+                        && template.types().isEmpty())) {
+            throw new QuorateException(
+                            ErrorCode.INVALID_PARAMETER_VALUE,
+                            "new collation (%s) is incompatible with the collation of the template database (%s)"
+                                    .formatted(locale.name(), old.name()))
+                    .withHint(
+                            "Use the same collation as in the template database, or use template0 as template.");
+        }
+        if (session.changes().allowsLocales()) {
+            return locale;
+        }
+        if (locale.locale() != null) {
+            throw ClusterFeature.LOCALES.refusal("the locale of a database");
+        }
+        return DatabaseLocale.C;
+    }
+
     DatabaseDescriptor applyTo(DatabaseDescriptor database) {
         Option limit = options.get("connection_limit");
         Option allows = options.get("allow_connections");
@@ -103,21 +134,6 @@ final class DatabaseOptions {
                                     "encoding \"" + text + "\" is not supported",
                                     option)
                             .withHint("Every database has the encoding UTF8.");
-                }
-            }
-            case "locale", "lc_collate", "lc_ctype" -> {
-                if (!LOCALES.contains(word)) {
-                    throw error(
-                                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                                    "locale \"" + text + "\" is not supported",
-                                    option)
-                            .withHint(
-                                    "Every database sorts text by code point. Use the locale C, or leave the option out.");
-                }
-            }
-            case "locale_provider" -> {
-                if (!word.equals("libc")) {
-                    throw DdlErrors.unsupported("locale provider " + text, option.position());
                 }
             }
             case "tablespace" -> {

@@ -72,7 +72,9 @@ public final class Databases {
         refuseTaken(name, catalog);
         template = template(options.template(), catalog);
         TemplateCopy copy = new TemplateCopy(catalog.schema(template.oid()), meta);
-        DatabaseDescriptor database = options.applyTo(copy.descriptor(meta.allocateIds(1), name));
+        DatabaseDescriptor database =
+                options.applyTo(copy.descriptor(meta.allocateIds(1), name))
+                        .with(options.locale(catalog.schema(template.oid()), session));
         changes.put(database);
         Name owner = options.owner();
         if (owner != null) {

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -14,7 +15,6 @@ import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.type.collation.Collation;
 
 /// What PostgreSQL requires of a table and its parent.
 final class ParentRules {
@@ -117,13 +117,13 @@ final class ParentRules {
 
     /// An existing table must have the columns and checks of its new parent.
     static void requireAlike(
-            TableDescriptor child, TableDescriptor parent, DefinitionBinder binder) {
+            TableDescriptor child, TableDescriptor parent, Schema schema, DefinitionBinder binder) {
         for (ColumnDescriptor column : parent.visibleColumns()) {
             ColumnDescriptor own = child.column(column.name());
             if (own == null) {
                 throw unlike("child table is missing column \"%s\"".formatted(column.name()));
             }
-            requireAlike(own, column, child);
+            requireAlike(own, column, child, schema);
             if (column.notNull() && !own.notNull()) {
                 throw unlike(
                         "column \"%s\" in child table must be marked NOT NULL"
@@ -149,13 +149,14 @@ final class ParentRules {
         }
     }
 
-    static void requireAlike(ColumnDescriptor own, ColumnDescriptor column, TableDescriptor child) {
+    static void requireAlike(
+            ColumnDescriptor own, ColumnDescriptor column, TableDescriptor child, Schema schema) {
         if (!own.hasTypeOf(column)) {
             throw unlike(
                     "child table \"%s\" has different type for column \"%s\""
                             .formatted(child.name(), column.name()));
         }
-        if (Collation.conflict(own.collation(), column.collation())) {
+        if (Collations.differ(own.type(), own.collation(), column.collation(), schema)) {
             throw new QuorateException(
                     ErrorCode.COLLATION_MISMATCH,
                     "child table \"%s\" has different collation for column \"%s\""

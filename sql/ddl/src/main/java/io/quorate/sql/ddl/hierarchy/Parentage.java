@@ -123,7 +123,7 @@ public final class Parentage {
         }
         TableDescriptor table = ParentRules.table(attach.table(), session);
         ParentRules.requireAttachable(table, found, changes.known());
-        ParentRules.requireAlike(table, found, session.definitions());
+        ParentRules.requireAlike(table, found, changes.known(), session.definitions());
         changes.changeChildrenOf(found);
         takeOverTree(table);
         join(current(table), current(found), attach.bound());
@@ -314,7 +314,7 @@ public final class Parentage {
         if (parents.contains(parent.oid())) {
             throw ParentRules.inheritedTwice(parent);
         }
-        ParentRules.requireAlike(table, parent, session.definitions());
+        ParentRules.requireAlike(table, parent, changes.known(), session.definitions());
         TriggerClones.inherit(table);
         parents.add(parent.oid());
         changes.put(table.withInheritance(table.inheritance().withParents(parents, null)));

@@ -168,7 +168,7 @@ public final class TreeAlterations {
         TableDescriptor child = current(found);
         ColumnDescriptor own = child.column(column.name());
         if (own != null) {
-            ParentRules.requireAlike(own, column, child);
+            ParentRules.requireAlike(own, column, child, session.changes().known());
             ColumnChanges.requireSameGeneration(column, child, session.definitions());
             session.notice(
                     "00000",

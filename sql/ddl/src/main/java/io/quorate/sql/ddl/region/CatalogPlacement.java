@@ -77,7 +77,8 @@ public final class CatalogPlacement {
                 sharded.add(
                         new ColocatedKeys(
                                 List.of(new KeySpan(keys.start(), keys.end())),
-                                List.of(SqlType.INT2)));
+                                List.of(SqlType.INT2),
+                                null));
             }
         }
     }

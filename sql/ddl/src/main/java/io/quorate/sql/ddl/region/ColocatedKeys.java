@@ -9,6 +9,7 @@ import io.quorate.raftstore.internal.Colocation;
 import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.row.KeyParts;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.encoding.KeyEncoding;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// The keys of a co-location group. A value is the key encoding of the first column in the group's [common type][#commonType].
 ///
 /// @param types of the first column of each member
-record ColocatedKeys(List<KeySpan> members, List<SqlType> types) implements Colocation {
+/// @param locale by which that column sorts in all members; null for none
+record ColocatedKeys(List<KeySpan> members, List<SqlType> types, @Nullable IcuLocale locale)
+        implements Colocation {
+    /// What the first columns of a group's members have in common.
+    record KeyType(SqlType type, @Nullable IcuLocale locale) {}
+
     ColocatedKeys {
         members = List.copyOf(members);
         types = List.copyOf(types);
@@ -47,7 +53,12 @@ record ColocatedKeys(List<KeySpan> members, List<SqlType> types) implements Colo
             if (isNarrowInteger(type)) {
                 return encoded(SqlType.INT8, integer(type, in));
             }
-            KeyEncoding.skipSimple(type, in);
+            if (locale != null) {
+                KeyParts.skipSortKey(in);
+            }
+            if (locale == null || locale.isDeterministic()) {
+                KeyEncoding.skipSimple(type, in);
+            }
             return columns.slice(0, in.position());
         } catch (CorruptBytes noWholeValue) {
             return null;

@@ -60,6 +60,10 @@ public record ColocationGroup(String name, long root, List<Member> members, Colo
     /// A value of [#keys] for people.
     String textOf(ByteSlice value, SessionFormat format) {
         SqlType type = ColocatedKeys.commonType(members.getFirst().firstType());
-        return KeyText.ofValue(Check.present(type, "a group has a type"), value, format);
+        return KeyText.ofValue(
+                Check.present(type, "a group has a type"),
+                members.getFirst().index().orders().getFirst(),
+                value,
+                format);
     }
 }

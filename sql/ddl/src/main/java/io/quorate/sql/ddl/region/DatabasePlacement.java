@@ -50,12 +50,12 @@ final class DatabasePlacement {
     private static final class Candidate {
         final TableDescriptor table;
         final TablePlacement options;
-        final SqlType type;
+        final ColocatedKeys.KeyType type;
         Candidate parent = this;
         boolean refersToOther;
         boolean isReferredTo;
 
-        Candidate(TableDescriptor table, TablePlacement options, SqlType type) {
+        Candidate(TableDescriptor table, TablePlacement options, ColocatedKeys.KeyType type) {
             this.table = table;
             this.options = options;
             this.type = type;
@@ -80,7 +80,7 @@ final class DatabasePlacement {
     }
 
     /// A label counts only among the tables of one owner, so that nobody joins another role's group unasked.
-    private record Label(String name, long owner, SqlType type) {}
+    private record Label(String name, long owner, ColocatedKeys.KeyType type) {}
 
     DatabasePlacement(Schema schema) {
         this.schema = schema;
@@ -117,10 +117,15 @@ final class DatabasePlacement {
     }
 
     /// The [common type][ColocatedKeys#commonType] of the first key column; null if the table's key cannot join a group.
-    static @Nullable SqlType keyTypeOf(TableDescriptor table) {
-        return table.hasHiddenRowId() || table.primary().hashBuckets() > 0
+    static ColocatedKeys.@Nullable KeyType keyTypeOf(TableDescriptor table) {
+        SqlType type =
+                table.hasHiddenRowId() || table.primary().hashBuckets() > 0
+                        ? null
+                        : ColocatedKeys.commonType(new Member(table, table.primary()).firstType());
+        return type == null
                 ? null
-                : ColocatedKeys.commonType(new Member(table, table.primary()).firstType());
+                : new ColocatedKeys.KeyType(
+                        type, table.primary().orders().getFirst().localeFor(type));
     }
 
     private void consider(TableDescriptor table) {
@@ -132,7 +137,7 @@ final class DatabasePlacement {
         if (!zone.isEmpty()) {
             zones.put(table.oid(), zone);
         }
-        SqlType type = keyTypeOf(table);
+        ColocatedKeys.KeyType type = keyTypeOf(table);
         if (type != null && !Boolean.FALSE.equals(options.colocate())) {
             candidates.put(table.oid(), new Candidate(table, options, type));
         }
@@ -232,7 +237,7 @@ final class DatabasePlacement {
                         name,
                         tables.getFirst().table.oid(),
                         members,
-                        new ColocatedKeys(spans, types)));
+                        new ColocatedKeys(spans, types, tables.getFirst().type.locale())));
     }
 
     private static List<Member> membersOf(Candidate candidate) {
@@ -253,6 +258,7 @@ final class DatabasePlacement {
             return false;
         }
         ColumnOrder order = index.orders().getFirst();
-        return !order.descending() && order.localeFor(candidate.type) == null;
+        return !order.descending()
+                && Objects.equals(order.localeFor(candidate.type.type()), candidate.type.locale());
     }
 }

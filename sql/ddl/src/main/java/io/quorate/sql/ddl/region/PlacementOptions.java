@@ -8,7 +8,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.Option;
-import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import java.util.List;
@@ -101,7 +100,7 @@ public final class PlacementOptions {
         if (table.hasHiddenRowId()) {
             return "it has no primary key";
         }
-        SqlType type = DatabasePlacement.keyTypeOf(table);
+        ColocatedKeys.KeyType type = DatabasePlacement.keyTypeOf(table);
         if (type == null) {
             return "its primary key is hash-sharded or does not begin with a simple type";
         }
@@ -121,7 +120,7 @@ public final class PlacementOptions {
                                                         == schema.ownerOf(table.oid()));
         return fits
                 ? null
-                : "its owner or the type of its first key column is not that of table \"%s\""
+                : "its owner or the type or collation of its first key column is not that of table \"%s\""
                         .formatted(others.getFirst().name());
     }
 

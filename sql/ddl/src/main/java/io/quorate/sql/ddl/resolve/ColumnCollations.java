@@ -1,20 +1,27 @@
 package io.quorate.sql.ddl.resolve;
 
 import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.Derivation;
+import io.quorate.sql.type.collation.IcuLocale;
+import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The collations that descriptors record. Below cluster version 3 they record none: `"C"`, `"POSIX"` and `"default"`
@@ -57,33 +64,77 @@ public final class ColumnCollations {
                 : null;
     }
 
-    /// An attribute of a composite type records no collation and has that of its domain: 0A000 if the clause asks for
-    /// another order.
-    public static void requireOnAttribute(
-            QualifiedName written, SqlType type, long domain, DdlSession session) {
+    /// What an attribute of a composite type records; null for nothing. Below cluster version 4 that is only a collation
+    /// which changes its order, so that the catalog refuses the type.
+    public static @Nullable Collation ofAttribute(
+            @Nullable QualifiedName written, SqlType type, long domain, DdlSession session) {
+        Collation own = written == null ? null : named(written, type, session);
         Collation ofDomain = DeclaredDomains.collationOf(domain, session.changes().known());
-        if (!Objects.equals(
-                Collation.localeOf(named(written, type, session)), Collation.localeOf(ofDomain))) {
-            throw DdlErrors.unsupported(
-                    "COLLATE that changes the order of an attribute", written.position());
+        return session.changes().allowsLocales()
+                        || !Objects.equals(Collation.localeOf(own), Collation.localeOf(ofDomain))
+                ? own
+                : null;
+    }
+
+    /// The locale by which values sort; null for the order of code points.
+    ///
+    /// @param collation null for that of the type
+    public static @Nullable IcuLocale localeOf(
+            SqlType type, @Nullable Collation collation, DdlSession session) {
+        return Collation.localeOf(Collations.effective(type, collation, session.changes().known()));
+    }
+
+    /// Raises a notice if an ICU locale stands in for one of the C library.
+    public static void announce(@Nullable IcuLocale locale, DdlSession session) {
+        if (locale != null && locale.isLibc()) {
+            session.notice(
+                    "00000",
+                    "using ICU locale \"%s\" for \"%s\": punctuation and symbols may sort differently"
+                            .formatted(locale.tag(), locale.name()));
         }
     }
 
-    /// Refuses a statement with an expression that the nodes of cluster version 2 could not bind.
-    public static void requireStorable(Node statement, DdlSession session) {
-        if (session.changes().allowsCollations()) {
-            return;
-        }
+    /// Refuses a statement with a COLLATE clause that older nodes could not bind.
+    ///
+    /// @return the predefined collations of cluster version 4 that it names
+    public static Set<Collation> requireStorable(Node statement, DdlSession session) {
+        Set<Collation> seen = new LinkedHashSet<>();
         Trees.walk(
                 statement,
                 node -> {
-                    if (node instanceof Expression.Collate collate) {
-                        requireOlder(collate.collation());
-                    } else if (node instanceof TableExpression.ColumnType column
-                            && column.collation() != null) {
-                        requireOlder(column.collation());
+                    QualifiedName name = clauseOf(node);
+                    if (name == null) {
+                        return;
+                    }
+                    if (!session.changes().allowsCollations()) {
+                        requireOlder(name);
+                    }
+                    CollationDescriptor found =
+                            CollationNames.find(
+                                    name, session.changes().known(), session.searchPath());
+                    if (found != null
+                            && found.isPredefined()
+                            && Collations.isExtended(found.collation())
+                            && seen.add(found.collation())) {
+                        if (!session.changes().allowsLocales()) {
+                            throw ClusterFeature.LOCALES.refusal(
+                                    "collation \"" + found.name() + "\"");
+                        }
                     }
                 });
+        return seen;
+    }
+
+    private static @Nullable QualifiedName clauseOf(Node node) {
+        return switch (node) {
+            case Expression.Collate collate -> collate.collation();
+            case TableExpression.ColumnType column -> column.collation();
+            case TableStatement.ColumnDefinition column -> column.collation();
+            case TableStatement.IndexElement element -> element.collation();
+            case AlterAction.AlterType change -> change.collation();
+            case ObjectStatement.CreateDomain domain -> domain.collation();
+            default -> null;
+        };
     }
 
     private static void requireOlder(QualifiedName written) {

@@ -19,6 +19,7 @@ import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +65,7 @@ public final class UserTypes {
         String name = free(statement.name(), schemaName, schema);
         List<SqlType.Field> fields = new ArrayList<>();
         List<TypeDescriptor.FieldDomain> domains = new ArrayList<>();
+        List<TypeDescriptor.FieldCollation> collations = new ArrayList<>();
         for (TableExpression.ColumnType attribute : statement.attributes()) {
             String fieldName = attribute.name().text();
             if (fields.stream().anyMatch(field -> field.name().equals(fieldName))) {
@@ -76,8 +78,10 @@ public final class UserTypes {
                 domains.add(new TypeDescriptor.FieldDomain(fields.size() + 1, domain));
             }
             SqlType type = TypeResolver.resolve(attribute.type(), schema, session.searchPath());
-            if (attribute.collation() != null) {
-                ColumnCollations.requireOnAttribute(attribute.collation(), type, domain, session);
+            Collation collation =
+                    ColumnCollations.ofAttribute(attribute.collation(), type, domain, session);
+            if (collation != null) {
+                collations.add(new TypeDescriptor.FieldCollation(fields.size() + 1, collation));
             }
             fields.add(new SqlType.Field(fields.size() + 1, fieldName, type));
         }
@@ -95,7 +99,8 @@ public final class UserTypes {
                         fields,
                         fields.size() + 1,
                         meta.allocateIds(1),
-                        domains));
+                        domains,
+                        collations));
     }
 
     /// The declared oid of an attribute, or of what a domain is over. Throws if older nodes could not read it.

@@ -2,6 +2,8 @@ package io.quorate.sql.ddl.restore;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.CatalogKind;
@@ -31,6 +33,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -81,6 +84,16 @@ public final class ObjectRestore {
 
     /// @param keepsIds whether the objects get their old oids again, which nothing live may have
     public void run(boolean keepsIds, Rows rows) {
+        if (!Objects.equals(past.defaultLocale(), live.defaultLocale())) {
+            throw new QuorateException(
+                            ErrorCode.COLLATION_MISMATCH,
+                            "cannot restore objects of a database with locale \"%s\" into one with locale \"%s\""
+                                    .formatted(
+                                            past.database().locale().name(),
+                                            live.database().locale().name()))
+                    .withHint(
+                            "Restore them into a database with their locale, or restore the whole database.");
+        }
         // A copy must not show rows to a role that has lost its access to them. A whole schema is
         // closed instead of its objects, since views and functions must keep their owners.
         boolean isPrivate =

@@ -242,7 +242,9 @@ final class Prerequisites {
     private void resolve(CollationDescriptor collation, boolean isRequired) {
         CollationDescriptor now = counterparts.of(collation);
         if (now != null) {
-            if (now.isIcu() != collation.isIcu() || !now.locale().equals(collation.locale())) {
+            if (now.isIcu() != collation.isIcu()
+                    || now.isNondeterministic() != collation.isNondeterministic()
+                    || !now.locale().equals(collation.locale())) {
                 throw changed("collation", collation.name());
             }
             use(collation.oid(), now.oid());
@@ -398,7 +400,8 @@ final class Prerequisites {
                             && validatedChecks(was).containsAll(validatedChecks(is));
             case CompositeType was ->
                     now instanceof CompositeType is
-                            && Set.copyOf(is.domains()).equals(Set.copyOf(was.domains()));
+                            && Set.copyOf(is.domains()).equals(Set.copyOf(was.domains()))
+                            && Set.copyOf(is.collations()).equals(Set.copyOf(was.collations()));
             case ExtensionType _ -> throw Check.unreachable("an extension's type is not compared");
         };
     }

@@ -44,6 +44,11 @@ public record RestoreSource(
     /// As [TableDescriptor#withStorage], for keys that are copied as they are.
     public static TableDescriptor movedTo(TableDescriptor table, long storage) {
         TableDescriptor moved = table.withStorage(storage);
+        IndexAttribute.IcuVersion ofRows =
+                table.primary().attribute(IndexAttribute.IcuVersion.class);
+        if (ofRows != null) {
+            moved = moved.withPrimary(moved.primary().with(ofRows));
+        }
         for (IndexDescriptor index : table.secondary()) {
             IndexAttribute.IcuVersion built = index.attribute(IndexAttribute.IcuVersion.class);
             if (built != null) {

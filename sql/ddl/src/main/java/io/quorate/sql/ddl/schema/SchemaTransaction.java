@@ -506,6 +506,10 @@ public final class SchemaTransaction {
         return ClusterFeature.COLLATIONS.isActive(manager.env());
     }
 
+    public boolean allowsLocales() {
+        return ClusterFeature.LOCALES.isActive(manager.env());
+    }
+
     /// Whether descriptors may have an [Inheritance].
     public boolean allowsInheritance() {
         return ClusterFeature.INHERITANCE.isActive(manager.env());

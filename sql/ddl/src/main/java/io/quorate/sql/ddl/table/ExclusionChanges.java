@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -79,6 +80,7 @@ public final class ExclusionChanges {
                                         IntStream.range(0, stored.size())
                                                 .mapToObj(stored::indexOf)
                                                 .toList()));
+        IndexCollations.requireEnforceable(index, indexed);
         Backfill.checkExclusion(indexed, index, session);
         changes.put(indexed.withIndex(index));
     }

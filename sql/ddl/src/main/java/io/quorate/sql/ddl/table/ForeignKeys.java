@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
@@ -27,11 +28,14 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.build.Expressions;
 import io.quorate.sql.parse.ast.build.Statements;
+import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.cast.Casts;
+import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -229,16 +233,36 @@ public final class ForeignKeys {
                     && index.deferral().isDeferrable() == isDeferrable
                     && Hierarchy.isComplete(index, table, schema)
                     && index.columnIds().size() == columnIds.size()
-                    && index.columnIds().containsAll(columnIds)) {
+                    && index.columnIds().containsAll(columnIds)
+                    && hasEqualityOfColumns(index, table)) {
                 return index;
             }
         }
         return null;
     }
 
+    /// Whether the index finds the values that are equal under its columns' collations.
+    private static boolean hasEqualityOfColumns(IndexDescriptor index, TableDescriptor table) {
+        return IntStream.range(0, index.orders().size())
+                .allMatch(i ->
+                        Objects.equals(
+                                Collation.equalityOf(index.orders().get(i).collation()),
+                                Collation.equalityOf(table.columnsOf(index).get(i).collation())));
+    }
+
     /// 42804 where a column cannot refer to its counterpart.
     static void checkTypes(
             ForeignKeyDescriptor key, TableDescriptor table, TableDescriptor referenced) {
+        IndexDescriptor index = referenced.index(key.referencedIndex());
+        if (index != null && !hasEqualityOfColumns(index, referenced)) {
+            throw new QuorateException(
+                            ErrorCode.COLLATION_MISMATCH,
+                            "foreign key constraint \"" + key.name() + "\" cannot be implemented")
+                    .withDetail(
+                            "Index \""
+                                    + index.name()
+                                    + "\" has another collation than its column.");
+        }
         for (int i = 0; i < key.columnIds().size(); i++) {
             checkTypes(
                     key.name(),
@@ -311,7 +335,8 @@ public final class ForeignKeys {
             TableDescriptor table,
             TableDescriptor referenced,
             DdlSession session) {
-        @Nullable Object[] orphan = session.firstRow(orphans(key, table, referenced));
+        @Nullable Object[] orphan =
+                session.firstRow(orphans(key, table, referenced, session.changes().known()));
         if (orphan == null) {
             return;
         }
@@ -350,13 +375,13 @@ public final class ForeignKeys {
 
     /// The query for a row that breaks the constraint.
     private static Query orphans(
-            ForeignKeyDescriptor key, TableDescriptor table, TableDescriptor referenced) {
+            ForeignKeyDescriptor key,
+            TableDescriptor table,
+            TableDescriptor referenced,
+            Schema schema) {
         List<Expression> columns = columns("c", table, key.columnIds());
         List<Expression> targets = columns("p", referenced, key.referencedColumnIds());
-        List<Expression> matches = new ArrayList<>();
-        for (int i = 0; i < columns.size(); i++) {
-            matches.add(Expressions.binary(columns.get(i), "=", targets.get(i)));
-        }
+        List<Expression> matches = matches(key, table, referenced, schema);
         List<Expression> present = columns.stream().map(Expressions::isNotNull).toList();
         List<Expression> absent = columns.stream().map(Expressions::isNull).toList();
         Expression orphaned =
@@ -373,6 +398,41 @@ public final class ForeignKeys {
                 key.full() ? Expressions.or(List.of(orphaned, partlyNull)) : orphaned);
     }
 
+    /// Compares each column of `c` with that of `p`, under the referenced column's collation.
+    private static List<Expression> matches(
+            ForeignKeyDescriptor key,
+            TableDescriptor table,
+            TableDescriptor referenced,
+            Schema schema) {
+        List<Expression> columns = columns("c", table, key.columnIds());
+        List<Expression> targets = columns("p", referenced, key.referencedColumnIds());
+        List<Expression> matches = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            Collation from =
+                    table.columns().get(table.positionOf(key.columnIds().get(i))).collation();
+            Collation to =
+                    referenced
+                            .columns()
+                            .get(referenced.positionOf(key.referencedColumnIds().get(i)))
+                            .collation();
+            Expression target = targets.get(i);
+            if (from != null && Collation.conflict(from, to)) {
+                target =
+                        new Expression.Collate(
+                                target,
+                                CollationNames.shown(
+                                        Collations.describe(
+                                                Collation.equalityOf(to) == null ? Collation.C : to,
+                                                schema),
+                                        schema,
+                                        List.of()),
+                                0);
+            }
+            matches.add(Expressions.binary(columns.get(i), "=", target));
+        }
+        return matches;
+    }
+
     /// 23503 if a row refers to one that the partition, or a partition below it, has.
     ///
     /// @param referenced a table above the partition
@@ -383,11 +443,8 @@ public final class ForeignKeys {
             DdlSession session) {
         ForeignKeyDescriptor key = reference.key();
         List<Expression> columns = columns("c", reference.table(), key.columnIds());
-        List<Expression> targets = columns("p", referenced, key.referencedColumnIds());
         List<Expression> matches =
-                IntStream.range(0, columns.size())
-                        .mapToObj(i -> Expressions.binary(columns.get(i), "=", targets.get(i)))
-                        .toList();
+                matches(key, reference.table(), referenced, session.changes().known());
         @Nullable Object[] row =
                 session.firstRow(
                         Statements.anyRow(

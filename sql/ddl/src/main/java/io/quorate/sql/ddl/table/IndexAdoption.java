@@ -46,7 +46,7 @@ final class IndexAdoption {
                             "index " + quoted + " " + state)
                     .withPosition(key.position());
         }
-        String shape = unfitShape(index, table, quoted);
+        String shape = unfitShape(index, table, quoted, schema);
         if (shape != null) {
             throw new QuorateException(ErrorCode.WRONG_OBJECT_TYPE, shape)
                     .withDetail(
@@ -79,7 +79,7 @@ final class IndexAdoption {
     }
 
     private static @Nullable String unfitShape(
-            IndexDescriptor index, TableDescriptor table, String quoted) {
+            IndexDescriptor index, TableDescriptor table, String quoted, Schema schema) {
         if (!index.unique()) {
             return quoted + " is not a unique index";
         }
@@ -92,7 +92,8 @@ final class IndexAdoption {
         }
         for (int i = 0; i < index.orders().size(); i++) {
             ColumnOrder own = index.orders().get(i);
-            ColumnOrder usual = ColumnOrder.of(table.columnsOf(index).get(i));
+            ColumnOrder usual =
+                    ColumnOrder.of(table.columnsOf(index).get(i), schema.defaultLocale());
             if (own.options() != usual.options()
                     || Collation.conflict(own.collation(), usual.collation())
                     || !index.btreeClass(i).name().isEmpty()) {

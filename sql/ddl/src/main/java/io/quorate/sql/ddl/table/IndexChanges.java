@@ -366,7 +366,12 @@ public final class IndexChanges {
                         .withDeferral(TableBuilder.deferral(key.deferral()));
         if (key.primary()) {
             TableRewrites.rewrite(
-                    table, keyedBy(index, table.withoutIndex(index.oid())), Map.of(), session);
+                    table,
+                    keyedBy(
+                            IndexCollations.asPrimary(index, table, session),
+                            table.withoutIndex(index.oid())),
+                    Map.of(),
+                    session);
         } else if (index.unique()) {
             changes.put(table.withIndex(index));
         } else {

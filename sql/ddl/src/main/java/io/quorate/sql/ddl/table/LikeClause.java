@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Securable;
-import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -74,9 +73,7 @@ public final class LikeClause {
                                                         null)
                                                 .withDomain(type.domainOf(field.number()))
                                                 .withCollation(
-                                                        DeclaredDomains.collationOf(
-                                                                type.domainOf(field.number()),
-                                                                schema)))
+                                                        type.collationOf(field.number(), schema)))
                                 .toList())
                 .primary(IndexDescriptor.hiddenPrimary(1))
                 .build();

@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.Partitioning.Bound;
@@ -53,7 +54,7 @@ public final class PartitionBounds {
         this.session = session;
         for (String key : parts.keys()) {
             types.add(session.typeOfIndexed(Parser.parseExpression(key), false, table));
-            locales.add(types.getLast().kind().isString() ? localeOf(key, table, session) : null);
+            locales.add(localeOf(key, table, session));
         }
     }
 
@@ -82,12 +83,18 @@ public final class PartitionBounds {
             SqlType type = session.typeOfIndexed(element.expression(), false, table);
             if (type.isArray()
                     && strategy != Strategy.HASH
-                    && localeOf(keys.getLast(), table, session) != null) {
+                    && Collation.localeOf(
+                                    session.definitions()
+                                            .bindKey(keys.getLast(), table)
+                                            .collation()
+                                            .result())
+                            != null) {
                 throw DdlErrors.unsupported(
                         "partitioning by an array with an ICU collation", element.position());
             }
             if (strategy == Strategy.RANGE
-                    && DeclaredType.PLAIN.hasLocale(type, session.changes().known())) {
+                    ? DeclaredType.PLAIN.hasLocale(type, session.changes().known())
+                    : DeclaredType.PLAIN.isNondeterministic(type, session.changes().known())) {
                 throw DdlErrors.unsupported(
                         "partitioning by a row with an ICU collation", element.position());
             }
@@ -145,7 +152,11 @@ public final class PartitionBounds {
             throw Derivation.undetermined("partition expression");
         }
         if (name == null
-                || (!Collation.conflict(own.result(), ColumnCollations.named(name, type, session))
+                || (!Collations.differ(
+                                type,
+                                own.result(),
+                                ColumnCollations.named(name, type, session),
+                                session.changes().known())
                         && own.isDetermined())) {
             return key;
         }
@@ -158,7 +169,7 @@ public final class PartitionBounds {
 
     private static @Nullable IcuLocale localeOf(
             String key, TableDescriptor table, DdlSession session) {
-        return Collation.localeOf(session.definitions().bindKey(key, table).collation().result());
+        return Collation.localeOf(session.definitions().bindKey(key, table).effective());
     }
 
     /// A bound that no partition has a part of.
@@ -363,7 +374,12 @@ public final class PartitionBounds {
         Cancellation.step();
         return one == null || other == null
                 ? Objects.equals(one, other)
-                : Datums.equal(types.getFirst(), decoded(one, 0), decoded(other, 0));
+                : CollationKeys.compare(
+                                types.getFirst(),
+                                locales.getFirst(),
+                                decoded(one, 0),
+                                decoded(other, 0))
+                        == 0;
     }
 
     /// As rows are compared.

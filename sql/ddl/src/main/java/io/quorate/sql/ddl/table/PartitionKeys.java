@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.Partitioning.Partition;
+import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.Parser;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ public final class PartitionKeys {
                                 && !index.columnIds().isEmpty()
                                 && !ofPartitions.contains(index.oid()))
                 .forEach(index -> {
+                    IndexCollations.requireEnforceable(index, table);
                     List<String> names = new ArrayList<>();
                     for (int position : table.positionsOf(index)) {
                         names.add(table.columns().get(position).name());

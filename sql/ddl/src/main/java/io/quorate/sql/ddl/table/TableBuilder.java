@@ -12,13 +12,13 @@ import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
-import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.Deferral;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.reference.BoundSql;
+import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -33,7 +33,6 @@ import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TableStatement.ColumnDefinition;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
-import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -252,9 +251,11 @@ public final class TableBuilder {
         }
         ColumnDescriptor above = columns.get(known);
         if (definition.collation() != null
-                && Collation.conflict(
+                && Collations.differ(
+                        above.type(),
                         above.collation(),
-                        ColumnCollations.of(definition.collation(), above.type(), null, session))) {
+                        ColumnCollations.of(definition.collation(), above.type(), null, session),
+                        schema)) {
             session.notice(
                     "01000", "COLLATE has no effect: a partition has its parent's collation");
         }
@@ -353,7 +354,7 @@ public final class TableBuilder {
                             noun + " \"" + first.name() + "\" has a type conflict")
                     .withDetail(first.type().format() + " versus " + second.type().format());
         }
-        if (Collation.conflict(first.collation(), second.collation())) {
+        if (Collations.differ(first.type(), first.collation(), second.collation(), schema)) {
             throw Collations.conflict(
                     noun + " \"" + first.name() + "\" has a collation conflict",
                     first.collation(),
@@ -649,10 +650,10 @@ public final class TableBuilder {
                 .withOrders(
                         key.columns().stream()
                                 .map(each ->
-                                        key.primary()
-                                                ? ColumnOrder.ASCENDING
-                                                : ColumnOrder.of(
-                                                        columnOf(each, of, key.position())))
+                                        IndexCollations.inKey(
+                                                columnOf(each, of, key.position()),
+                                                key.primary(),
+                                                session))
                                 .toList())
                 .withDeferral(key.deferral())
                 .withNullsNotDistinct(key.nullsNotDistinct())

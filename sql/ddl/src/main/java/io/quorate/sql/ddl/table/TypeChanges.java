@@ -120,7 +120,7 @@ final class TypeChanges {
         }
         if (using.isEmpty()
                 && keepsRows(before, after)
-                && IndexCollations.keepsOrder(before, after)) {
+                && IndexCollations.keepsOrder(before, after, session)) {
             changes.put(after);
             return false;
         }

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -208,7 +209,8 @@ public final class DomainChanges {
             ColumnDescriptor column, String sql, DomainType domain, Schema schema) {
         Collation wanted =
                 Objects.requireNonNullElse(domain.collationOfValue(schema), Collation.DEFAULT);
-        if (!Collation.conflict(wanted, column.collation())) {
+        if (!Collations.differ(
+                column.type(), domain.collationOfValue(schema), column.collation(), schema)) {
             return Parser.parseExpression(
                     StoredExpressions.withColumnRenamed(sql, "value", column.name()));
         }

@@ -4,13 +4,13 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.collation.Collation;
 
 /// Keeps the columns, attributes and domains whose type is a table's row type in step with that table.
 public final class RowTypeUsers {
@@ -31,7 +31,7 @@ public final class RowTypeUsers {
             if (old == null
                     || (now != null
                             && old.rowType().type().equals(now.rowType().type())
-                            && !changesOrder(old, now))
+                            && !changesOrder(old, now, session.changes().known()))
                     || after.referrersOf(old).stream()
                             .noneMatch(user -> EmbeddedTypes.in(user).contains(old.oid()))) {
                 continue;
@@ -53,7 +53,7 @@ public final class RowTypeUsers {
                 EmbeddedTypes.refuseStored(old.rowType(), session);
             }
         }
-        if (changesOrder(old, now)) {
+        if (changesOrder(old, now, session.changes().known())) {
             EmbeddedTypes.refuseStored(old.rowType(), session);
         }
         if (EmbeddedTypes.in(now.rowType()).contains(now.oid())) {
@@ -65,12 +65,15 @@ public final class RowTypeUsers {
     }
 
     /// The constraints and partition bounds over stored rows rely on the collations of their fields.
-    private static boolean changesOrder(TableDescriptor old, TableDescriptor now) {
+    private static boolean changesOrder(TableDescriptor old, TableDescriptor now, Schema schema) {
         for (ColumnDescriptor column : now.visibleColumns()) {
             int position = old.positionOf(column.id());
             if (position >= 0
-                    && Collation.conflict(
-                            old.columns().get(position).collation(), column.collation())) {
+                    && Collations.differ(
+                            column.type(),
+                            old.columns().get(position).collation(),
+                            column.collation(),
+                            schema)) {
                 return true;
             }
         }

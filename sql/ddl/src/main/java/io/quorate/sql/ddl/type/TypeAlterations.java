@@ -10,7 +10,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.reference.Reference;
@@ -96,16 +95,15 @@ public final class TypeAlterations {
                                 session.changes().known(),
                                 session.searchPath());
                 long domain = UserTypes.nestedDomain(add.attribute().type(), session);
-                QualifiedName collation = add.attribute().collation();
-                if (collation != null && domain != 0) {
-                    ColumnCollations.requireOnAttribute(collation, added, domain, session);
-                } else if (collation != null && !Collations.isOlderName(collation.last())) {
-                    // Older releases accept the clause here.
-                    session.warn(
-                            "01000",
-                            "COLLATE has no effect on an attribute: it sorts by code point");
-                }
-                changed = type.withDomain(next, domain);
+                changed =
+                        type.withDomain(next, domain)
+                                .withCollation(
+                                        next,
+                                        ColumnCollations.ofAttribute(
+                                                add.attribute().collation(),
+                                                added,
+                                                domain,
+                                                session));
                 fields.add(new SqlType.Field(next++, add.attribute().name().text(), added));
             }
             case AttributeAction.Drop drop -> {
@@ -132,6 +130,7 @@ public final class TypeAlterations {
                                 alter.type(), session.changes().known(), session.searchPath());
                 changed =
                         type.withDomain(fields.get(index).number(), 0)
+                                .withCollation(fields.get(index).number(), null)
                                 .withDomain(next, UserTypes.nestedDomain(alter.type(), session));
                 fields.set(index, new SqlType.Field(next++, alter.attribute().text(), other));
             }

@@ -7,6 +7,8 @@ import io.quorate.raftstore.api.KeySpan;
 import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.row.KeyParts;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.encoding.KeyEncoding;
 import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigDecimal;
@@ -102,13 +104,30 @@ class ColocatedKeysTest {
         }
     }
 
+    @Test
+    void aValueUnderALocaleIncludesItsSortKey() {
+        for (IcuLocale.Kind kind : IcuLocale.Kind.values()) {
+            IcuLocale locale = new IcuLocale("en_US", kind);
+            ColocatedKeys plain = group(SqlType.TEXT, SqlType.VARCHAR);
+            ColocatedKeys keys = new ColocatedKeys(plain.members(), plain.types(), locale);
+            ByteSlice value =
+                    KeyParts.of(
+                            SqlType.TEXT,
+                            ColumnOrder.ASCENDING.withCollation(new Collation(0, locale)),
+                            "Émile");
+            assertThat(keys.valueOf(1, keys.keyOf(1, value).concat(part(SqlType.INT4, 7L))))
+                    .isEqualTo(value);
+            assertThat(keys.valueOf(1, keys.keyOf(1, value.slice(0, 3)))).isNull();
+        }
+    }
+
     private static ColocatedKeys group(SqlType... types) {
         List<KeySpan> spans = new ArrayList<>();
         for (int i = 0; i < types.length; i++) {
             ByteSlice prefix = ByteSlice.utf8("table-" + i);
             spans.add(new KeySpan(prefix, prefix.prefixEnd()));
         }
-        return new ColocatedKeys(spans, List.of(types));
+        return new ColocatedKeys(spans, List.of(types), null);
     }
 
     private static ByteSlice key(ColocatedKeys keys, int member, @Nullable Object value) {

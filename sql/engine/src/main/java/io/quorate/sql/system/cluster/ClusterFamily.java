@@ -26,6 +26,7 @@ import io.quorate.sql.type.NetworkTypes;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.List;
 import java.util.Map;
@@ -70,13 +71,17 @@ public final class ClusterFamily {
                     .set("datname", database.name())
                     .set("datdba", RoleFamily.owner(schema, database.oid()))
                     .set("encoding", UTF8)
-                    .set("datlocprovider", "c")
+                    .set("datlocprovider", database.locale().icuName() == null ? "c" : "i")
                     .set("datistemplate", database.isTemplate())
                     .set("datallowconn", database.allowsConnections())
                     .set("datconnlimit", database.connectionLimit())
                     .set("dattablespace", Oids.DEFAULT_TABLESPACE)
-                    .set("datcollate", "C")
-                    .set("datctype", "C")
+                    .set("datcollate", database.locale().collate())
+                    .set("datctype", database.locale().ctype())
+                    .set("daticulocale", database.locale().icuName())
+                    .set(
+                            "datcollversion",
+                            database.locale().locale() == null ? null : IcuLocale.VERSION)
                     .set("datacl", RoleFamily.rights(schema, database.oid(), 0));
         }
     }

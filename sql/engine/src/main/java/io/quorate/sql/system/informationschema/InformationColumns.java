@@ -161,6 +161,8 @@ public final class InformationColumns {
                                 .set("attribute_udt_name", domain.name());
                     }
                     setDomainArray(row, schema, declared, "attribute_udt");
+                    CollationFamily.setName(
+                            row, composite.collationOf(field.number(), schema), schema);
                 }
             }
         }

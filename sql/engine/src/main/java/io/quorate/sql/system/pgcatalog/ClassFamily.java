@@ -1,6 +1,5 @@
 package io.quorate.sql.system.pgcatalog;
 
-import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -239,14 +238,13 @@ public final class ClassFamily {
                                     new ViewColumn(field.name(), field.type(), false));
                     long domain = made.domainOf(field.number());
                     if (domain != 0) {
-                        row.set("atttypid", domain)
-                                .set("atttypmod", -1)
-                                .set(
-                                        "attcollation",
-                                        CollationFamily.oid(
-                                                DeclaredDomains.collationOf(domain, schema),
-                                                types.of(field.type()).collation()));
+                        row.set("atttypid", domain).set("atttypmod", -1);
                     }
+                    row.set(
+                            "attcollation",
+                            CollationFamily.oid(
+                                    made.collationOf(field.number(), schema),
+                                    types.of(field.type()).collation()));
                 }
             }
         }

@@ -36,7 +36,7 @@ public final class CollationFamily {
                                     ? Oids.SUPERUSER
                                     : RoleFamily.owner(schema, collation.oid()))
                     .set("collprovider", collation.isIcu() ? "i" : isDefault ? "d" : "c")
-                    .set("collisdeterministic", true)
+                    .set("collisdeterministic", !collation.isNondeterministic())
                     .set("collencoding", isForAnyEncoding ? -1 : UTF8)
                     .set("collcollate", libcLocale)
                     .set("collctype", libcLocale)
@@ -53,7 +53,7 @@ public final class CollationFamily {
 
     /// Null for the order of code points.
     public static @Nullable String version(CollationDescriptor collation) {
-        return collation.isIcu() ? IcuLocale.VERSION : null;
+        return collation.collation().locale() != null ? IcuLocale.VERSION : null;
     }
 
     /// Fills in the columns by which `information_schema` names a collation, unless it is the default.

@@ -2,6 +2,7 @@ package io.quorate.sql.exec.aggregate;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.AggregateCall;
+import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
@@ -74,7 +75,14 @@ final class GatheredCall {
         List<SortKey> argumentKeys = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             types[i + 1] = input.grouped().arguments().get(i).expr().type();
-            argumentKeys.add(new SortKey(i + 1, types[i + 1], false, false));
+            SortKey by = new SortKey(i + 1, types[i + 1], false, false);
+            for (int place = 0; place < call.order().size(); place++) {
+                // Under a nondeterministic collation, arguments that differ may be equal.
+                if (CollatedExprs.isKeyOf(call.order().get(place).key(), call.arguments().get(i))) {
+                    by = keys.get(1 + place);
+                }
+            }
+            argumentKeys.add(by);
         }
         if (isDistinct) {
             keys.addAll(argumentKeys);

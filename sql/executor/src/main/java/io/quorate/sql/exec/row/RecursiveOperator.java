@@ -9,8 +9,11 @@ import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.ValueLocales;
 import io.quorate.sql.type.value.HeapSize;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +38,13 @@ public final class RecursiveOperator implements Operator {
     public RecursiveOperator(PlanNode.Recursive node, Frame frame) {
         this.node = node;
         this.frame = frame;
-        this.types = GroupKey.types(node.types());
+        List<SqlType> keyTypes = new ArrayList<>(node.types());
+        for (int i = 0; i < node.locales().size(); i++) {
+            if (!node.locales().get(i).isEmpty()) {
+                keyTypes.set(i, ValueLocales.keyType(keyTypes.get(i)));
+            }
+        }
+        this.types = GroupKey.types(keyTypes);
     }
 
     @Override
@@ -85,7 +94,14 @@ public final class RecursiveOperator implements Operator {
         if (account == null) {
             return true;
         }
-        GroupKey key = new GroupKey(types, row);
+        @Nullable Object[] compared = node.locales().isEmpty() ? row : row.clone();
+        for (int i = 0; i < node.locales().size(); i++) {
+            Object value = row[i];
+            if (value != null && !node.locales().get(i).isEmpty()) {
+                compared[i] = node.locales().get(i).key(node.types().get(i), value);
+            }
+        }
+        GroupKey key = new GroupKey(types, compared);
         if (!seen.add(key)) {
             return false;
         }

@@ -10,6 +10,7 @@ import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,10 +162,11 @@ final class ExprText {
     private String collated(CollationFunction function, Callee callee, List<Expr> arguments) {
         String value = text(arguments.getFirst());
         if (arguments.size() > 1 && arguments.get(1) instanceof Expr.Constant(String locale, _)) {
-            value += " COLLATE \"" + locale + "-x-icu\"";
+            IcuLocale named = IcuLocale.decode(locale);
+            value += " COLLATE \"" + named.name() + (named.isLibc() ? "\"" : "-x-icu\"");
         }
         return switch (function) {
-            case KEY, SPELLED_KEY, RECORD_KEY, VALUE -> value;
+            case KEY, SPELLED_KEY, SORT_KEY, DEEP_KEY, KEYED_VALUE, VALUE -> value;
             case UPPER, LOWER, INITCAP -> callee.name() + "(" + value + ")";
         };
     }

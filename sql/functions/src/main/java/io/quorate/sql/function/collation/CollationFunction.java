@@ -2,10 +2,9 @@ package io.quorate.sql.function.collation;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.common.env.Cancellation;
+import io.quorate.common.codec.ByteReader;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.Parameters;
 import io.quorate.sql.function.Signature;
@@ -13,24 +12,20 @@ import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.function.registry.Args;
 import io.quorate.sql.function.registry.Registry;
-import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
-import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.CollationKeys;
 import io.quorate.sql.type.collation.IcuLocale;
-import java.util.ArrayList;
+import io.quorate.sql.type.collation.ValueLocales;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The functions that stand in for order and case mapping under an ICU collation. All but [#VALUE] take the value, the
-/// name of the locale and [IcuLocale#VERSION]; a node with another version refuses a fragment that calls them. Over an
+/// encoded locale and [IcuLocale#VERSION]; a node with another version refuses a fragment that calls them. Over an
 /// array they work element by element.
 public enum CollationFunction {
     /// [CollationKeys#key].
@@ -39,11 +34,15 @@ public enum CollationFunction {
     SPELLED_KEY(-995_001, "collation_spelled_key"),
     /// [CollationKeys#value].
     VALUE(-995_002, "collation_value"),
-    /// The record with keys in place of its strings. It takes an array with a locale, or NULL, for each field.
-    RECORD_KEY(-995_003, "collation_record_key"),
     UPPER(-995_004, "upper"),
     LOWER(-995_005, "lower"),
-    INITCAP(-995_006, "initcap");
+    INITCAP(-995_006, "initcap"),
+    /// [CollationKeys#sortKey]. Unlike [#KEY], it is equal for some strings that differ.
+    SORT_KEY(-995_007, "collation_key"),
+    /// [ValueLocales#key], for rows and `jsonb`. It takes [ValueLocales#encoded] in place of a locale.
+    DEEP_KEY(-995_008, "collation_deep_key"),
+    /// A record of the [#DEEP_KEY] and the value, which [#VALUE] then returns.
+    KEYED_VALUE(-995_009, "collation_keyed_value");
 
     private final int oid;
     private final String sqlName;
@@ -55,7 +54,14 @@ public enum CollationFunction {
 
     /// Null for any other function.
     public static @Nullable CollationFunction byOid(int oid) {
-        return oid <= KEY.oid && oid >= INITCAP.oid ? values()[KEY.oid - oid] : null;
+        if (oid <= KEY.oid && oid >= KEYED_VALUE.oid) {
+            for (CollationFunction each : values()) {
+                if (each.oid == oid) {
+                    return each;
+                }
+            }
+        }
+        return null;
     }
 
     public SqlFunction declared(List<SqlType> argumentTypes, SqlType resultType) {
@@ -73,73 +79,54 @@ public enum CollationFunction {
     }
 
     private Implementation bind(Signature signature) {
+        if (this == DEEP_KEY || this == KEYED_VALUE) {
+            return deep(signature.argumentTypes().getFirst());
+        }
         SqlType type = scalar(signature.argumentTypes().getFirst());
         SqlType result = scalar(signature.resultType());
         Map<String, IcuLocale> locales = new ConcurrentHashMap<>();
         return (_, arguments) -> {
             Object value = Args.present(arguments, 0);
             if (this == VALUE) {
-                return mapped(value, result, key -> CollationKeys.value((ByteSlice) key));
+                return value instanceof List<?> keyed
+                        ? ((TypedDatum) keyed.getLast()).value()
+                        : ValueLocales.mapped(
+                                value, result, key -> CollationKeys.value((ByteSlice) key));
             }
             requireVersion(Args.textAt(arguments, 2));
-            if (this == RECORD_KEY) {
-                return recordKey((List<?>) value, Args.arrayAt(arguments, 1), locales);
-            }
-            IcuLocale locale = locales.computeIfAbsent(Args.textAt(arguments, 1), IcuLocale::new);
-            return mapped(value, result, text -> apply(type, (String) text, locale));
+            IcuLocale locale =
+                    locales.computeIfAbsent(Args.textAt(arguments, 1), IcuLocale::decode);
+            return ValueLocales.mapped(value, result, text -> apply(type, (String) text, locale));
         };
     }
 
     private Object apply(SqlType type, String text, IcuLocale locale) {
         return switch (this) {
-            case KEY -> CollationKeys.key(type, text, locale);
+            case KEY, SORT_KEY -> CollationKeys.key(type, text, locale);
             case SPELLED_KEY -> CollationKeys.spelledKey(type, text, locale);
             case UPPER -> locale.upper(text);
             case LOWER -> locale.lower(text);
             case INITCAP -> locale.title(text);
-            case VALUE, RECORD_KEY -> throw Check.unreachable("they take no string");
+            case VALUE, DEEP_KEY, KEYED_VALUE -> throw Check.unreachable("they take no string");
         };
     }
 
-    private static List<TypedDatum> recordKey(
-            List<?> record, SqlArray names, Map<String, IcuLocale> locales) {
-        List<TypedDatum> keys = new ArrayList<>(record.size());
-        for (Object each : record) {
-            TypedDatum field = (TypedDatum) each;
-            Object value = field.value();
-            if (value != null
-                    && Collation.appliesTo(field.type())
-                    && keys.size() < names.size()
-                    && names.get(keys.size()) instanceof String name) {
-                IcuLocale locale = locales.computeIfAbsent(name, IcuLocale::new);
-                SqlType type = scalar(field.type());
-                field =
-                        new TypedDatum(
-                                keyType(field.type()),
-                                mapped(
-                                        value,
-                                        SqlType.BYTEA,
-                                        text -> CollationKeys.key(type, (String) text, locale)));
-            }
-            keys.add(field);
-        }
-        return keys;
-    }
-
-    private static Object mapped(Object value, SqlType result, UnaryOperator<Object> mapping) {
-        if (!(value instanceof SqlArray array)) {
-            return mapping.apply(value);
-        }
-        @Nullable Object[] elements = new Object[array.size()];
-        long bytes = 0;
-        for (int i = 0; i < elements.length; i++) {
-            Cancellation.step();
-            Object element = array.get(i);
-            elements[i] = element == null ? null : mapping.apply(element);
-            bytes += ValueSize.estimate(elements[i]);
-            StatementMemory.need(bytes);
-        }
-        return array.withElements(result, elements);
+    private Implementation deep(SqlType type) {
+        Map<ByteSlice, ValueLocales> locales = new ConcurrentHashMap<>();
+        return (_, arguments) -> {
+            requireVersion(Args.textAt(arguments, 2));
+            Object value = Args.present(arguments, 0);
+            Object key =
+                    locales.computeIfAbsent(
+                                    (ByteSlice) Args.present(arguments, 1),
+                                    bytes -> ValueLocales.decode(new ByteReader(bytes)))
+                            .key(type, value);
+            return this == DEEP_KEY
+                    ? key
+                    : List.of(
+                            new TypedDatum(ValueLocales.keyType(type), key),
+                            new TypedDatum(type, value));
+        };
     }
 
     private static void requireVersion(String version) {
@@ -149,11 +136,6 @@ public enum CollationFunction {
                     "the statement was planned with ICU %s, but this node has ICU %s"
                             .formatted(version, IcuLocale.VERSION));
         }
-    }
-
-    /// The type of the keys of a string, an array of strings or a record.
-    public static SqlType keyType(SqlType type) {
-        return type.kind() == TypeKind.RECORD ? SqlType.RECORD : shapedLike(type, SqlType.BYTEA);
     }
 
     /// `scalar`, or its array type if `model` is an array.

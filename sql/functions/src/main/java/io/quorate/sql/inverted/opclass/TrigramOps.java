@@ -69,6 +69,11 @@ final class TrigramOps implements TermExtractor {
         };
     }
 
+    /// A final sigma or a dot above: ICU's lower case may have it where the trigrams of the same text do not.
+    private static boolean isFromFullMapping(char character) {
+        return character == 'ς' || character == 0x307;
+    }
+
     private static ByteSlice term(int trigram) {
         return ByteSlice.of(trigram >> 16, trigram >> 8 & 0xff, trigram & 0xff);
     }
@@ -84,12 +89,15 @@ final class TrigramOps implements TermExtractor {
             for (int at = 0; at < pattern.length(); at++) {
                 Cancellation.step();
                 char character = pattern.charAt(at);
-                if (character == '%' || character == '_') {
+                if (character == '%' || character == '_' || isFromFullMapping(character)) {
                     addPart(part.toString(), queries);
                     part.setLength(0);
                 } else if (character != '\\') {
                     part.append(character);
                 } else if (++at < pattern.length()) {
+                    if (isFromFullMapping(pattern.charAt(at))) {
+                        return TermQuery.ALL;
+                    }
                     part.append(pattern.charAt(at));
                 } else {
                     // The operator reports the dangling escape.

@@ -24,8 +24,10 @@ import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.ScalarCompiler;
 import io.quorate.sql.row.Buckets;
 import io.quorate.sql.row.ColumnSource;
+import io.quorate.sql.row.KeyParts;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.encoding.KeyEncoding;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -187,16 +189,17 @@ public final class RegionPushdown {
         }
         BitSet unread = Slots.union(wanted, Slots.of(conditionsOf(scan)));
         List<SqlType> types = new ArrayList<>(Buckets.typesOf(index));
-        int firstPart = types.size();
+        List<ColumnOrder> orders = new ArrayList<>(index.orders());
+        orders.addAll(table.primary().orders());
+        int[] places = new int[table.columns().size()];
         for (int i = 0; i < parts.size() && !unread.isEmpty(); i++) {
             SqlType type = table.columns().get(parts.get(i)).type();
-            if (!Pushdown.isPortable(type)
-                    || i < index.orders().size()
-                            && !index.orders().get(i).equals(ColumnOrder.ASCENDING)) {
+            if (!Pushdown.isPortable(type) || !isReadable(orders.get(i))) {
                 break;
             }
-            types.add(type);
+            types.addAll(KeyParts.layout(type, orders.get(i)));
             if (KeyEncoding.isExact(type)) {
+                places[parts.get(i)] = types.size() - 1;
                 unread.clear(parts.get(i));
             }
         }
@@ -208,9 +211,13 @@ public final class RegionPushdown {
                         types,
                         position ->
                                 new ColumnSource.Key(
-                                        firstPart + parts.indexOf(position),
-                                        table.columns().get(position).type()))
+                                        places[position], table.columns().get(position).type()))
                 : scan;
+    }
+
+    /// Whether regions can decode such a part of an index key.
+    private static boolean isReadable(ColumnOrder order) {
+        return order.options() == 0 && Collation.equalityOf(order.collation()) == null;
     }
 
     /// Whether regions can do the whole scan. A correlated one stays at the gateway, which batches its runs.

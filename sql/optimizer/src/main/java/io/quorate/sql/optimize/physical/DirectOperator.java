@@ -107,6 +107,7 @@ record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
             case Rel.Recursive recursive ->
                     new PlanNode.Recursive(
                             recursive.id(),
+                            recursive.locales(),
                             recursive.name(),
                             recursive.all(),
                             inputs.get(0),

@@ -121,7 +121,7 @@ public final class AccessPaths {
                         new TermMatcher.Column(
                                 index,
                                 i,
-                                columnsOf(index).get(i).expr(),
+                                columnsOf(index).get(i).value(),
                                 classes.get(i),
                                 predicate));
             }
@@ -240,7 +240,7 @@ public final class AccessPaths {
         List<IndexDescriptor> indexes = new ArrayList<>();
         for (IndexDescriptor index : table.validIndexes()) {
             for (KeyColumn column : columnsOf(index)) {
-                if (!(column.expr() instanceof Expr.ColumnRef plain) || slots.get(plain.slot())) {
+                if (!(column.value() instanceof Expr.ColumnRef plain) || slots.get(plain.slot())) {
                     indexes.add(index);
                     break;
                 }
@@ -305,8 +305,8 @@ public final class AccessPaths {
         }
         return new IndexOrder(
                 columns,
-                index.unique() ? index.columnIds().size() : 0,
-                !table.hasHiddenRowId(),
+                index.unique() && !index.isOutdated() ? index.columnIds().size() : 0,
+                !table.hasHiddenRowId() && !table.primary().isOutdated(),
                 conjuncts,
                 isGiven);
     }

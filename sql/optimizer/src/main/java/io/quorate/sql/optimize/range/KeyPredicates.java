@@ -101,8 +101,7 @@ final class KeyPredicates {
             case Expr.IsTruth test when !test.negated() && key.matches(test.operand()) ->
                     truth(column, test.truth(), test);
             case Expr.IsNull test
-                    when key.matches(CollatedExprs.withoutKey(test.operand()))
-                            && !(test.negated() && key.notNull()) ->
+                    when key.sharesNulls(test.operand()) && !(test.negated() && key.notNull()) ->
                     compared(
                             column,
                             test.negated() ? KeyComparison.NOT_NULL : KeyComparison.IS_NULL,

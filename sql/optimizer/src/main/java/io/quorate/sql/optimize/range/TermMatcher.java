@@ -2,6 +2,7 @@ package io.quorate.sql.optimize.range;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Implication;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -37,6 +38,11 @@ final class TermMatcher {
                     || (operand instanceof Expr.Cast cast
                             && cast.coercion().isIdentity()
                             && holds(cast.operand()));
+        }
+
+        boolean holdsInLowerCase(Expr operand) {
+            Expr original = CollatedExprs.lowerCased(operand);
+            return original != null && holds(original);
         }
     }
 
@@ -146,6 +152,16 @@ final class TermMatcher {
 
     private TermCondition.@Nullable Match<Expr> match(Expr predicate, Column column) {
         return switch (predicate) {
+            // ILIKE under an ICU collation. Trigrams ignore case.
+            case Expr.Call call
+                    when call.callee().isOperator("~~")
+                            && column.holdsInLowerCase(call.children().getFirst()) ->
+                    match(
+                            predicate,
+                            column,
+                            call.callee(),
+                            true,
+                            List.of(call.children().getLast()));
             case Expr.Call call when call.children().size() == 2 -> {
                 boolean onLeft = column.holds(call.children().getFirst());
                 List<Expr> other = List.of(call.children().get(onLeft ? 1 : 0));

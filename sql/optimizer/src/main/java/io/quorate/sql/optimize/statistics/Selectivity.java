@@ -145,6 +145,11 @@ public final class Selectivity {
 
     /// Without casts that change no order.
     private static Expr plain(Expr expr) {
+        // A sort key has about the distinct values and NULLs of its column.
+        CollatedExprs.Key key = CollatedExprs.asSortKey(expr);
+        if (key != null) {
+            return plain(key.value());
+        }
         return expr instanceof Expr.Cast cast
                         && (cast.coercion().isIdentity()
                                 || ValueLine.isWidening(cast.operand().type(), cast.type()))

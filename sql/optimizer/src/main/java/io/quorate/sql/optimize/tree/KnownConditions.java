@@ -1,6 +1,7 @@
 package io.quorate.sql.optimize.tree;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
@@ -139,6 +140,8 @@ final class KnownConditions {
                 };
         List<Expr> reading =
                 conjunct.children().stream().filter(child -> !Exprs.isRowless(child)).toList();
-        return compares && reading.size() == 1 && reading.getFirst() instanceof Expr.ColumnRef;
+        return compares
+                && reading.size() == 1
+                && CollatedExprs.withoutKey(reading.getFirst()) instanceof Expr.ColumnRef;
     }
 }

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Strings as bytes in linguistic order: ICU's sort key, which ends with a zero, and then the string in UTF-8, which
 /// breaks ties. Two keys are equal only if the strings are, and a key tells its string.
+///
+/// Under a nondeterministic locale a key is the sort key alone.
 public final class CollationKeys {
     private CollationKeys() {}
 
@@ -28,8 +30,17 @@ public final class CollationKeys {
     private static ByteWriter write(String text, IcuLocale locale) {
         ByteWriter out = new ByteWriter(64);
         locale.writeSortKey(text, out);
-        out.putRaw(ByteSlice.utf8(text));
+        if (locale.isDeterministic()) {
+            out.putRaw(ByteSlice.utf8(text));
+        }
         return out;
+    }
+
+    /// The key of a string under a nondeterministic locale.
+    ///
+    /// @param value a string, or its key
+    public static ByteSlice sortKey(SqlType type, Object value, IcuLocale locale) {
+        return value instanceof ByteSlice key ? key : key(type, (String) value, locale);
     }
 
     /// The string of a key. No string contains a zero.
@@ -55,12 +66,20 @@ public final class CollationKeys {
         };
     }
 
-    /// As [Datums#compare], but for strings under a locale.
+    /// As [Datums#compare], but under a locale. If that is nondeterministic, a key may stand for a string.
     ///
     /// @param locale null for the type's own order
     public static int compare(SqlType type, @Nullable IcuLocale locale, Object left, Object right) {
-        return locale == null
-                ? Datums.compare(type, left, right)
+        if (locale == null) {
+            return Datums.compare(type, left, right);
+        }
+        if (!type.kind().isString()) {
+            ValueLocales all = ValueLocales.of(locale);
+            return Datums.compare(
+                    ValueLocales.keyType(type), all.key(type, left), all.key(type, right));
+        }
+        return !locale.isDeterministic()
+                ? sortKey(type, left, locale).compareTo(sortKey(type, right, locale))
                 : locale.compare(
                         significant(type, (String) left), significant(type, (String) right));
     }

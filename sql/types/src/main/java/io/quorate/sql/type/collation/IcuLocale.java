@@ -3,6 +3,7 @@ package io.quorate.sql.type.collation;
 import com.ibm.icu.lang.UCharacter;
 import com.ibm.icu.text.Collator;
 import com.ibm.icu.text.RawCollationKey;
+import com.ibm.icu.text.RuleBasedCollator;
 import com.ibm.icu.util.ULocale;
 import com.ibm.icu.util.VersionInfo;
 import io.quorate.common.codec.ByteWriter;
@@ -10,7 +11,11 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.type.StringTypes;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The order and case mapping of one ICU locale. Its data is loaded on first use. Thread-safe.
@@ -27,7 +32,26 @@ public final class IcuLocale {
     /// What a character takes at most while its key is built.
     private static final long BYTES_PER_CHARACTER = 16;
 
+    /// Tailoring rules follow this in a locale's name. PostgreSQL 15's catalogs have no column for them, and so they
+    /// survive a dump.
+    public static final String RULES = ";rules=";
+
+    /// The languages whose case mapping differs from the root locale's.
+    private static final Set<String> OWN_CASE_MAPPING = Set.of("tr", "az", "lt");
+
+    /// How a locale is named and compares.
+    public enum Kind {
+        /// Strings are equal only if their bytes are.
+        DETERMINISTIC,
+        /// Strings are equal if the locale ranks them equal.
+        NONDETERMINISTIC,
+        /// Deterministic, with a name of the C library.
+        LIBC
+    }
+
     private final String name;
+    private final Kind kind;
+    private volatile @Nullable ULocale resolved;
     private volatile @Nullable Collator prototype;
 
     /// A frozen collator locks for each call, so each thread takes a clone and leaves it here for the next.
@@ -35,7 +59,53 @@ public final class IcuLocale {
 
     /// @param name a BCP 47 tag such as `de-u-co-phonebk`, or an ICU locale id such as `de@collation=phonebook`
     public IcuLocale(String name) {
+        this(name, Kind.DETERMINISTIC);
+    }
+
+    public IcuLocale(String name, Kind kind) {
         this.name = name;
+        this.kind = kind;
+    }
+
+    /// The inverse of [#encoded].
+    public static IcuLocale decode(String encoded) {
+        int end = encoded.indexOf(0);
+        return end < 0
+                ? new IcuLocale(encoded)
+                : new IcuLocale(
+                        encoded.substring(0, end), Kind.valueOf(encoded.substring(end + 1)));
+    }
+
+    /// The form in descriptors and plans: the name, then a zero and the kind unless that is DETERMINISTIC.
+    public String encoded() {
+        return kind == Kind.DETERMINISTIC ? name : name + '\0' + kind;
+    }
+
+    public boolean isDeterministic() {
+        return kind != Kind.NONDETERMINISTIC;
+    }
+
+    public boolean isLibc() {
+        return kind == Kind.LIBC;
+    }
+
+    /// Whether it needs cluster version 4.
+    public boolean isExtended() {
+        return kind != Kind.DETERMINISTIC || name.contains(RULES);
+    }
+
+    /// Whether case is mapped character by character, as the C library does.
+    public boolean hasSimpleCaseMapping() {
+        return isLibc() && !hasOwnCaseMapping();
+    }
+
+    public boolean hasOwnCaseMapping() {
+        return OWN_CASE_MAPPING.contains(resolved().getLanguage());
+    }
+
+    /// The BCP 47 tag of the ICU locale behind the name.
+    public String tag() {
+        return resolved().toLanguageTag();
     }
 
     public String name() {
@@ -56,29 +126,67 @@ public final class IcuLocale {
         giveBack(collator, text.length());
     }
 
-    /// Texts that the locale ranks equal are ordered by code point.
+    /// Texts that the locale ranks equal are ordered by code point, if it is deterministic.
     public int compare(String left, String right) {
         requireWithinLimits(left);
         requireWithinLimits(right);
         Collator collator = borrow();
         int order = collator.compare(left, right);
         giveBack(collator, Math.max(left.length(), right.length()));
-        return order != 0 ? order : StringTypes.compare(left, right);
+        return order != 0 || !isDeterministic() ? order : StringTypes.compare(left, right);
     }
 
     public String upper(String text) {
         requireWithinLimits(text);
-        return UCharacter.toUpperCase(new ULocale(name), text);
+        if (mapsAsAscii(text)) {
+            return text.toUpperCase(Locale.ROOT);
+        }
+        return hasSimpleCaseMapping()
+                ? mapped(text, UCharacter::toUpperCase)
+                : UCharacter.toUpperCase(resolved(), text);
     }
 
     public String lower(String text) {
         requireWithinLimits(text);
-        return UCharacter.toLowerCase(new ULocale(name), text);
+        if (mapsAsAscii(text)) {
+            return text.toLowerCase(Locale.ROOT);
+        }
+        return hasSimpleCaseMapping()
+                ? mapped(text, UCharacter::toLowerCase)
+                : UCharacter.toLowerCase(resolved(), text);
     }
 
     public String title(String text) {
         requireWithinLimits(text);
-        return UCharacter.toTitleCase(new ULocale(name), text, null);
+        return UCharacter.toTitleCase(resolved(), text, null);
+    }
+
+    private static String mapped(String text, IntUnaryOperator mapping) {
+        int[] points = text.codePoints().map(mapping).toArray();
+        return new String(points, 0, points.length);
+    }
+
+    private boolean mapsAsAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) >= 0x80) {
+                return false;
+            }
+        }
+        return !hasOwnCaseMapping();
+    }
+
+    private ULocale resolved() {
+        ULocale known = resolved;
+        if (known == null) {
+            int rules = name.indexOf(RULES);
+            known =
+                    isLibc()
+                            ? Objects.requireNonNullElse(
+                                    LibcLocales.counterpart(name), ULocale.ROOT)
+                            : new ULocale(rules < 0 ? name : name.substring(0, rules));
+            resolved = known;
+        }
+        return known;
     }
 
     private Collator borrow() {
@@ -97,7 +205,7 @@ public final class IcuLocale {
         Collator known = prototype;
         if (known == null) {
             try {
-                known = Collator.getInstance(new ULocale(name)).freeze();
+                known = open().freeze();
             } catch (IllegalArgumentException | UnsupportedOperationException refused) {
                 throw new QuorateException(
                         ErrorCode.INVALID_PARAMETER_VALUE,
@@ -107,6 +215,20 @@ public final class IcuLocale {
             prototype = known;
         }
         return known;
+    }
+
+    private Collator open() {
+        RuleBasedCollator base = (RuleBasedCollator) Collator.getInstance(resolved());
+        int rules = name.indexOf(RULES);
+        if (rules < 0) {
+            return base;
+        }
+        try {
+            return new RuleBasedCollator(base.getRules() + name.substring(rules + RULES.length()));
+        } catch (Exception invalid) {
+            // The constructor declares no narrower exception.
+            throw new IllegalArgumentException(invalid.getMessage(), invalid);
+        }
     }
 
     private static void requireWithinLimits(String text) {
@@ -142,7 +264,7 @@ public final class IcuLocale {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof IcuLocale that && name.equals(that.name);
+        return other instanceof IcuLocale that && name.equals(that.name) && kind == that.kind;
     }
 
     @Override
@@ -152,6 +274,6 @@ public final class IcuLocale {
 
     @Override
     public String toString() {
-        return name;
+        return isDeterministic() ? name : name + " nondeterministic";
     }
 }

@@ -1,7 +1,7 @@
 /// Collations, how an expression derives its own, and the ICU sort keys that put text in linguistic order.
 ///
-/// Every collation is deterministic: two strings are equal only if their bytes are. So equality, hashing and uniqueness
-/// ignore collations, and only order and case mapping use them.
+/// Under a deterministic collation two strings are equal only if their bytes are, so only order and case mapping use it.
+/// Under a nondeterministic one, equality, hashing and uniqueness use the sort key.
 @NullMarked
 package io.quorate.sql.type.collation;
 

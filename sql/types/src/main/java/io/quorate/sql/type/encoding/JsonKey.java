@@ -10,21 +10,27 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /// `jsonb` in keys: the kind, for containers the count, then what it is made of, so that the order
 /// of the bytes is that of [JsonOrder]. An array by itself stands above the scalars by themselves,
 /// but the empty one below them.
-final class JsonKey {
+public final class JsonKey {
     private static final int EMPTY_ARRAY = 0x01;
     private static final int FIRST_RANK = 0x10;
 
     private JsonKey() {}
 
     static void encode(Json json, ByteWriter out) {
+        encode(json, (_, _) -> {}, out);
+    }
+
+    /// @param prefix writes what precedes each string, and so decides their order
+    public static void encode(Json json, BiConsumer<String, ByteWriter> prefix, ByteWriter out) {
         if (json instanceof Json.Array array && array.elements().isEmpty()) {
             out.putByte(EMPTY_ARRAY);
         } else {
-            put(json, out);
+            put(json, prefix, out);
         }
     }
 
@@ -33,23 +39,27 @@ final class JsonKey {
         return kind == EMPTY_ARRAY ? Json.of(List.of()) : get(kind, in);
     }
 
-    private static void put(Json json, ByteWriter out) {
+    private static void put(Json json, BiConsumer<String, ByteWriter> prefix, ByteWriter out) {
         out.putByte(FIRST_RANK + JsonOrder.rank(json));
         switch (json) {
             case Json.Null none -> {}
-            case Json.Text text -> KeyEncoding.putText(text.value(), out);
+            case Json.Text text -> {
+                prefix.accept(text.value(), out);
+                KeyEncoding.putText(text.value(), out);
+            }
             case Json.Number number -> NumericKey.encode(Numeric.of(number.value()), out);
             case Json.Bool bool -> out.putBoolean(bool.value());
             case Json.Array array -> {
                 out.putInt(array.elements().size());
-                array.elements().forEach(element -> put(element, out));
+                array.elements().forEach(element -> put(element, prefix, out));
             }
             case Json.Object object -> {
                 out.putInt(object.members().size());
                 object.members()
                         .forEach((key, value) -> {
+                            prefix.accept(key, out);
                             KeyEncoding.putText(key, out);
-                            put(value, out);
+                            put(value, prefix, out);
                         });
             }
         }

@@ -1,0 +1,23 @@
+package io.quorate.sql.catalog.part;
+
+import io.quorate.sql.type.collation.IcuLocale;
+import org.jspecify.annotations.Nullable;
+
+/// The default collation of a database. It never changes.
+///
+/// @param collate `LC_COLLATE`
+/// @param ctype `LC_CTYPE`
+/// @param locale deterministic; null for the order of code points
+public record DatabaseLocale(String collate, String ctype, @Nullable IcuLocale locale) {
+    public static final DatabaseLocale C = new DatabaseLocale("C", "C", null);
+
+    /// `ICU_LOCALE`; null unless the provider is ICU.
+    public @Nullable String icuName() {
+        return locale == null || locale.isLibc() ? null : locale.name();
+    }
+
+    /// The name of the locale that decides the order.
+    public String name() {
+        return locale == null ? collate : locale.name();
+    }
+}

@@ -1,0 +1,132 @@
+package io.quorate.sql.ddl.collation;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.part.DatabaseLocale;
+import io.quorate.sql.ddl.resolve.ColumnCollations;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.parse.ast.Option;
+import io.quorate.sql.type.collation.IcuLocale;
+import io.quorate.sql.type.collation.LibcLocales;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the locales that CREATE DATABASE and CREATE COLLATION name.
+public record LocaleOptions(DdlSession session) {
+    private static final int NAME_LENGTH_MAX = 255;
+
+    /// ICU compiles rules in one call, which cannot be cancelled.
+    private static final int RULES_LENGTH_MAX = 1_000;
+
+    /// The locale of a new database. Its template supplies what the options leave out.
+    public DatabaseLocale ofDatabase(Map<String, Option> options, DatabaseLocale template) {
+        Option written = options.get("locale_provider");
+        String provider =
+                written != null
+                        ? written.text().toLowerCase(Locale.ROOT)
+                        : template.icuName() == null ? "libc" : "icu";
+        if (!List.of("libc", "icu", "builtin").contains(provider)) {
+            throw invalid("unrecognized locale provider: " + provider);
+        }
+        refuseUnless(provider, "ICU", options.get("icu_locale"), "ICU locale");
+        refuseUnless(provider, "ICU", options.get("icu_rules"), "ICU rules");
+        refuseUnless(provider, "builtin", options.get("builtin_locale"), "BUILTIN_LOCALE");
+        if (options.containsKey("collation_version")) {
+            session.notice("01000", "COLLATION_VERSION has no effect: each index records its own");
+        }
+        if (provider.equals("builtin")) {
+            String name =
+                    builtin(required(text(options, "builtin_locale"), "LOCALE or BUILTIN_LOCALE"));
+            return new DatabaseLocale(name, name, null);
+        }
+        String collate =
+                Objects.requireNonNullElse(text(options, "lc_collate"), template.collate());
+        String ctype = Objects.requireNonNullElse(text(options, "lc_ctype"), template.ctype());
+        for (String name : List.of(collate, ctype)) {
+            if (!isLibc(name)) {
+                throw new QuorateException(
+                        ErrorCode.WRONG_OBJECT_TYPE, "invalid locale name: \"" + name + "\"");
+            }
+        }
+        if (provider.equals("libc")) {
+            IcuLocale locale = LibcLocales.of(collate);
+            if (!collate.equals(template.name())) {
+                ColumnCollations.announce(locale, session);
+            }
+            return new DatabaseLocale(collate, ctype, locale);
+        }
+        String name = text(options, "icu_locale");
+        return new DatabaseLocale(
+                collate,
+                ctype,
+                new IcuLocale(
+                        icu(
+                                required(name == null ? template.icuName() : name, "ICU locale"),
+                                options.get("icu_rules"))));
+    }
+
+    /// An option for which LOCALE is the default.
+    private static @Nullable String text(Map<String, Option> options, String name) {
+        Option option = options.get(options.containsKey(name) ? name : "locale");
+        return option == null ? null : option.text();
+    }
+
+    private static String required(@Nullable String value, String noun) {
+        if (value == null) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE, noun + " must be specified");
+        }
+        return value;
+    }
+
+    static void refuseUnless(String provider, String needed, @Nullable Option option, String noun) {
+        if (option != null && !provider.equalsIgnoreCase(needed)) {
+            throw invalid(noun + " cannot be specified unless locale provider is " + needed);
+        }
+    }
+
+    /// The name of a valid ICU locale, with its rules.
+    static String icu(String name, @Nullable Option rules) {
+        String whole = rules == null ? name : name + IcuLocale.RULES + rules.text();
+        String[] parts = whole.split(IcuLocale.RULES, 2);
+        if (parts[0].length() > NAME_LENGTH_MAX) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE,
+                    "a locale has at most " + NAME_LENGTH_MAX + " characters");
+        }
+        if (parts.length > 1 && parts[1].length() > RULES_LENGTH_MAX) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE,
+                    "ICU rules have at most " + RULES_LENGTH_MAX + " characters");
+        }
+        new IcuLocale(whole).requireValid();
+        return whole;
+    }
+
+    static boolean isLibc(String name) {
+        return name.length() <= NAME_LENGTH_MAX && LibcLocales.isValid(name);
+    }
+
+    /// The C library's name for a locale of the provider `builtin`, which PostgreSQL 15's tools do not know.
+    String builtin(String name) {
+        return switch (name) {
+            case "C" -> name;
+            case "C.UTF-8", "C.UTF8" -> "C.UTF-8";
+            case "PG_UNICODE_FAST" -> {
+                session.notice("00000", "using locale \"C.UTF-8\" for \"PG_UNICODE_FAST\"");
+                yield "C.UTF-8";
+            }
+            default ->
+                    throw new QuorateException(
+                            ErrorCode.WRONG_OBJECT_TYPE,
+                            "invalid locale name \"" + name + "\" for builtin provider");
+        };
+    }
+
+    private static QuorateException invalid(String message) {
+        return new QuorateException(ErrorCode.INVALID_OBJECT_DEFINITION, message);
+    }
+}

@@ -1,0 +1,71 @@
+package io.quorate.sql.type.collation;
+
+import com.ibm.icu.util.ULocale;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Maps the names of the C library's locales to ICU locales.
+public final class LibcLocales {
+    private static final Pattern BY_CODE_POINT = Pattern.compile("(?i)C|POSIX|(C\\.)?utf-?8");
+
+    /// A language, then perhaps a territory, a character set and a modifier.
+    private static final Pattern NAME =
+            Pattern.compile("([\\p{L} ]+)(?:[_-]([\\p{L} ]+))?(?:\\.[\\w-]+)?(?:@(\\w+))?");
+
+    private static final List<String> LANGUAGES = List.of(ULocale.getISOLanguages());
+    private static final List<String> TERRITORIES = List.of(ULocale.getISOCountries());
+
+    private LibcLocales() {}
+
+    /// Whether it is `C`, `POSIX`, or the name of a locale in a known language.
+    public static boolean isValid(String name) {
+        return BY_CODE_POINT.matcher(name).matches() || counterpart(name) != null;
+    }
+
+    /// The locale for a valid name; null for the order of code points.
+    public static @Nullable IcuLocale of(String name) {
+        return name.isEmpty() || BY_CODE_POINT.matcher(name).matches()
+                ? null
+                : new IcuLocale(name, IcuLocale.Kind.LIBC);
+    }
+
+    /// Takes `en_US.UTF-8`, and Windows' `English_United States.1252`. Null for an unknown language or territory.
+    static @Nullable ULocale counterpart(String name) {
+        Matcher parts = NAME.matcher(name);
+        if (!parts.matches()) {
+            return null;
+        }
+        String language =
+                code(
+                        parts.group(1),
+                        LANGUAGES,
+                        code -> ULocale.getDisplayLanguage(code, ULocale.ENGLISH));
+        String territory =
+                parts.group(2) == null
+                        ? ""
+                        : code(
+                                parts.group(2),
+                                TERRITORIES,
+                                code -> ULocale.getDisplayCountry("_" + code, ULocale.ENGLISH));
+        return language == null || territory == null
+                ? null
+                : new ULocale.Builder()
+                        .setLanguage(language)
+                        .setScript("latin".equals(parts.group(3)) ? "Latn" : "")
+                        .setRegion(territory)
+                        .build();
+    }
+
+    private static @Nullable String code(
+            String written, List<String> codes, UnaryOperator<String> englishName) {
+        return codes.contains(written)
+                ? written
+                : codes.stream()
+                        .filter(code -> englishName.apply(code).equals(written))
+                        .findFirst()
+                        .orElse(null);
+    }
+}
