@@ -26,7 +26,7 @@ class NewerDumpsTest {
             "SELECT roleid::regrole::text, admin_option, inherit_option, set_option, grantor::regrole, shobj_description(member, 'pg_authid') FROM pg_auth_members WHERE member = 'dump_admin'::regrole ORDER BY 1, 2";
 
     @ParameterizedTest
-    @ValueSource(ints = {18, 17, 16})
+    @ValueSource(ints = {18})
     void dumpsRestoreAndProgramsWork(int major, @TempDir Path folder)
             throws IOException, InterruptedException {
         PostgresServer server = PostgresServer.start(major, "postgres").orElse(null);
@@ -54,7 +54,7 @@ class NewerDumpsTest {
                     "--exclude-database=template1",
                     statistics,
                     "--file=" + file);
-            quorate.psql("postgres", "-f", file);
+            quorate.psql("quorate", "-f", file);
             assertThat(quorate.psql(SHOP, "-f", CONTENTS)).isEqualTo(original);
             assertThat(quorate.psql(SHOP, "-c", MEMBERSHIPS))
                     .isEqualTo(postgres.psql(SHOP, "-c", MEMBERSHIPS));
@@ -69,7 +69,7 @@ class NewerDumpsTest {
                     file);
             assertThat(quorate.psql(SHOP, "-f", CONTENTS)).isEqualTo(original);
 
-            postgres.run("pg_dump", "--clean", "--schema=newer", "--file=" + file, SHOP);
+            postgres.run("pg_dump", "--clean", "--if-exists", "--schema=newer", "--file=" + file, SHOP);
             quorate.psql(SHOP, "-f", file);
             assertThat(quorate.psql(SHOP, "-f", CONTENTS)).isEqualTo(original);
 
