@@ -3,6 +3,7 @@ package io.quorate.sql.system;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
@@ -31,6 +32,7 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +120,8 @@ record Answers(CatalogNames names, Definitions definitions) {
                                     number(arguments, 1),
                                     (int) number(arguments, 2));
             case "pg_tablespace_location" -> "";
+            case "pg_available_extensions" ->
+                    Arrays.stream(AvailableExtension.values()).map(Answers::available).iterator();
             case "pg_get_keywords" -> Words.all().stream().map(Answers::keyword).iterator();
             default -> absent(function);
         };
@@ -156,6 +160,13 @@ record Answers(CatalogNames names, Definitions definitions) {
     }
 
     /// A record of [io.quorate.sql.type.RowTypes#KEYWORD].
+    private static List<TypedDatum> available(AvailableExtension extension) {
+        return List.of(
+                new TypedDatum(SqlType.NAME, extension.sqlName()),
+                new TypedDatum(SqlType.TEXT, extension.version()),
+                new TypedDatum(SqlType.TEXT, extension.comment()));
+    }
+
     private static List<TypedDatum> keyword(Words.Word word) {
         String meaning =
                 switch (word.category()) {

@@ -113,7 +113,13 @@ public final class RowTypes {
                             List.of(
                                     new Field("relid", SqlType.OID),
                                     new Field("attrs", SqlType.INT2VECTOR),
-                                    new Field("qual", SqlType.PG_NODE_TREE))));
+                                    new Field("qual", SqlType.PG_NODE_TREE))),
+                    new Anonymous(
+                            "available_extension",
+                            List.of(
+                                    new Field("name", SqlType.NAME),
+                                    new Field("default_version", SqlType.TEXT),
+                                    new Field("comment", SqlType.TEXT))));
 
     private static final Map<Integer, List<Field>> FIELDS =
             Map.of(

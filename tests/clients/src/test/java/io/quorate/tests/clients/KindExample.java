@@ -65,7 +65,7 @@ final class KindExample {
             String owner = random.nextBoolean() ? "ann" : "bob";
             Rows.execute(connection, "ALTER " + object + " OWNER TO " + owner);
             assertThat(describe(connection)).contains("|" + owner);
-        } else if (action == 3 && kind != CatalogKind.ROLE) {
+        } else if (action == 3) {
             String comment = "comment " + random.nextInt();
             Rows.execute(connection, "COMMENT ON %s IS '%s'".formatted(object, comment));
             assertThat(describe(connection)).contains(comment);

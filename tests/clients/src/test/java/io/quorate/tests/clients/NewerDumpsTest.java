@@ -26,7 +26,7 @@ class NewerDumpsTest {
             "SELECT roleid::regrole::text, admin_option, inherit_option, set_option, grantor::regrole, shobj_description(member, 'pg_authid') FROM pg_auth_members WHERE member = 'dump_admin'::regrole ORDER BY 1, 2";
 
     @ParameterizedTest
-    @ValueSource(ints = {18})
+    @ValueSource(ints = {16, 17, 18})
     void dumpsRestoreAndProgramsWork(int major, @TempDir Path folder)
             throws IOException, InterruptedException {
         PostgresServer server = PostgresServer.start(major, "postgres").orElse(null);
@@ -47,6 +47,7 @@ class NewerDumpsTest {
             String file = folder.resolve("dump").toString();
             String statistics = major >= 18 ? "--statistics" : "--no-sync";
 
+            // For template1, --clean would write an UPDATE of pg_database.
             postgres.run(
                     "pg_dumpall",
                     "--clean",
@@ -69,7 +70,8 @@ class NewerDumpsTest {
                     file);
             assertThat(quorate.psql(SHOP, "-f", CONTENTS)).isEqualTo(original);
 
-            postgres.run("pg_dump", "--clean", "--if-exists", "--schema=newer", "--file=" + file, SHOP);
+            postgres.run(
+                    "pg_dump", "--clean", "--if-exists", "--schema=newer", "--file=" + file, SHOP);
             quorate.psql(SHOP, "-f", file);
             assertThat(quorate.psql(SHOP, "-f", CONTENTS)).isEqualTo(original);
 

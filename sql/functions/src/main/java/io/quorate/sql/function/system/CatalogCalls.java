@@ -77,6 +77,7 @@ public final class CatalogCalls {
                     "pg_get_function_sqlbody",
                     "pg_get_functiondef",
                     "pg_get_keywords",
+                    "pg_available_extensions",
                     "pg_get_partition_constraintdef",
                     "pg_get_partkeydef",
                     "pg_get_ruledef",
