@@ -201,6 +201,9 @@ CREATE CONSTRAINT TRIGGER late AFTER UPDATE ON shard INITIALLY DEFERRED FOR EACH
 ALTER TABLE shard_0 DISABLE TRIGGER cloned;
 COMMENT ON TRIGGER edited ON note IS 'who wrote';
 
+-- Some builds of PostgreSQL lack ICU.
+SELECT EXISTS (SELECT FROM pg_collation WHERE collname = 'de-x-icu') AS has_icu \gset
+\if :has_icu
 CREATE COLLATION sales.numbers (provider = icu, locale = 'en-u-kn');
 COMMENT ON COLLATION sales.numbers IS 'digits as numbers';
 CREATE DOMAIN surname AS text COLLATE "de-x-icu";
@@ -211,6 +214,7 @@ CREATE TABLE directory_high PARTITION OF directory FOR VALUES FROM ('M') TO (MAX
 CREATE INDEX ON directory (other COLLATE sales.numbers DESC, code COLLATE "C");
 CREATE VIEW last_entry AS SELECT max(name::text) AS name, max(other COLLATE sales.numbers) AS other FROM directory;
 INSERT INTO directory VALUES ('Ärmel', 'a10', 'x', 'b10'), ('becker', 'a9', 'y', 'b9'), ('Zander', 'a1', 'z', 'b1');
+\endif
 
 CREATE EXTENSION btree_gist;
 CREATE TABLE reservation (
