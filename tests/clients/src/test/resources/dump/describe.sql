@@ -22,7 +22,7 @@ SELECT oid::regprocedure::text, proowner::regrole, proacl, obj_description(oid, 
 WHERE oid >= 16384 AND prolang <> 13 ORDER BY 1;
 SELECT oid::regtype::text, typowner::regrole, typacl, obj_description(oid, 'pg_type') FROM pg_type
 WHERE typtype IN ('e', 'd') AND oid >= 16384 ORDER BY 1;
-SELECT enumlabel FROM pg_enum ORDER BY enumsortorder;
+SELECT enumlabel FROM pg_enum ORDER BY enumtypid::regtype::text COLLATE "C", enumsortorder;
 SELECT oid::regclass::text, obj_description(oid, 'pg_class'), relispopulated FROM pg_class
 WHERE oid >= 16384 AND relnamespace <> 'pg_toast'::regnamespace ORDER BY 1;
 SELECT format('SELECT t::text FROM %s t ORDER BY 1', oid::regclass) FROM pg_class
@@ -34,6 +34,12 @@ SELECT tgrelid::regclass::text, tgname, tgenabled, tgparentid <> 0, obj_descript
 WHERE NOT tgisinternal ORDER BY 1, 2;
 SELECT polname, obj_description(oid, 'pg_policy') FROM pg_policy ORDER BY 1;
 SELECT rolname FROM pg_roles WHERE rolbypassrls AND rolname LIKE 'dump%';
+
+\do+ public.* integer text
+\dC+ shade
+\dT floatrange|letter*
+SELECT oid::regoperator::text, oprcom::regoper, oprnegate::regoper, oprrest, oprjoin, oprcanhash FROM pg_operator WHERE oprname IN ('===', '!==') OR oprcode::text LIKE '%digits' ORDER BY oprname;
+SELECT *, 'dark'::varchar::shade::int FROM swatches WHERE code NOT LIKE '5%';
 
 -- Triggers, policies and constraints also act alike. Nothing of this is kept.
 BEGIN;

@@ -80,6 +80,8 @@ public enum ClusterFeature {
     SCHEMA_RESTORES(4, "a record of a dropped schema or database"),
     LOGICAL_MESSAGES(4, "pg_logical_emit_message"),
     REPLICATION_STATISTICS(4, "a report on a replication connection"),
+    USER_OPERATORS(4, "a user-defined operator, cast or sort operator"),
+    USER_RANGES(4, "a user-defined range type"),
     USAGE_COUNTERS(4, "a usage counter"),
     TRANSACTION_SNAPSHOTS(4, "a snapshot of transaction ids"),
     GIST_CLASSES(4, "a GiST index on this type"),

@@ -23,7 +23,7 @@ public final class ExprVersions {
         switch (expr) {
             case Expr.DomainValue domain -> addNode(domain.operand(), required);
             case Expr.Not not -> addNode(not.children().getFirst(), required);
-            case Expr.Subquery query -> query.comparisons().forEach(each -> add(each, required));
+
             case Expr.PendingAggregate aggregate -> add(aggregate.call().function(), required);
             case Expr.PendingWindow window -> add(window.call().resolved().function(), required);
             default -> Exprs.callees(expr).forEach(each -> add(each, required));

@@ -99,12 +99,10 @@ public final class Exprs {
         return any(
                 expr,
                 each ->
-                        switch (each) {
-                            case Call call -> call.callee().volatility() == Volatility.VOLATILE;
-                            case Subquery subquery ->
-                                    subquery.initPlan() == 0 && Rels.isVolatile(subquery.query());
-                            default -> false;
-                        });
+                        callsItself(each, callee -> callee.volatility() == Volatility.VOLATILE)
+                                || (each instanceof Subquery subquery
+                                        && subquery.initPlan() == 0
+                                        && Rels.isVolatile(subquery.query())));
     }
 
     /// Whether it matters that it is computed at all: it must be neither dropped nor computed ahead.
@@ -132,6 +130,22 @@ public final class Exprs {
                         });
     }
 
+    /// Whether the root of an expression calls such a function. Through a user's operator, ANY and NULLIF may call any function.
+    public static boolean callsItself(Expr expr, Predicate<Callee> test) {
+        if (expr instanceof Expr.Leaf) {
+            return false;
+        }
+        if (expr instanceof Call call) {
+            return test.test(call.callee());
+        }
+        for (Callee callee : callees(expr)) {
+            if (test.test(callee)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// The functions and operators that the expression itself calls.
     static List<Callee> callees(Expr expr) {
         return switch (expr) {
@@ -142,6 +156,7 @@ public final class Exprs {
             case Expr.QuantifiedArray quantified -> List.of(quantified.operator());
             case Expr.CaseOf branches -> branches.equalities();
             case Expr.RowCompare compare -> compare.operators();
+            case Subquery subquery -> subquery.comparisons();
             default -> List.of();
         };
     }
@@ -165,7 +180,7 @@ public final class Exprs {
 
     /// Whether it calls a user's function, which may run statements. Looks not into subqueries.
     public static boolean callsRoutine(Expr expr) {
-        return any(expr, each -> each instanceof Call call && call.callee().runsStatements());
+        return any(expr, each -> callsItself(each, Callee::runsStatements));
     }
 
     public static boolean containsSubquery(Expr expr) {

@@ -25,7 +25,6 @@ public final class GuardedConditions {
                             Expr.Not _,
                             Expr.IsNull _,
                             Expr.IsTruth _,
-                            Expr.IsDistinct _,
                             Expr.InList _,
                             Expr.Coalesce _ ->
                             true;
@@ -35,6 +34,7 @@ public final class GuardedConditions {
                                     || CollatedExprs.asSortKey(call) != null;
                     case Expr.QuantifiedArray any ->
                             COMPARISONS.stream().anyMatch(any.operator()::isOperator);
+                    case Expr.IsDistinct distinct -> distinct.equality().isOperator("=");
                     case Expr.Cast cast -> cast.coercion().isIdentity();
                     default -> false;
                 };

@@ -90,9 +90,11 @@ public final class Rels {
                                 Exprs.any(
                                         expr,
                                         part ->
-                                                part instanceof Expr.Call call
-                                                        && call.callee().volatility()
-                                                                == Volatility.VOLATILE);
+                                                Exprs.callsItself(
+                                                        part,
+                                                        callee ->
+                                                                callee.volatility()
+                                                                        == Volatility.VOLATILE));
                     }
                 });
         return found[0];

@@ -143,6 +143,13 @@ public final class Binder {
         return bindWhole(statement, binding);
     }
 
+    /// Binds a statement that the system has built, perhaps around stored expressions, as when it validates a constraint.
+    public Bound bindForSystem(Statement statement, BindContext context) {
+        Binding binding = binding(context);
+        binding.findOnlyBuiltIns();
+        return bindWhole(statement, binding);
+    }
+
     /// A statement of a routine's bound body.
     ///
     /// @param tree of the stored text

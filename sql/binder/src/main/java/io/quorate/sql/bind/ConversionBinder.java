@@ -103,7 +103,9 @@ final class ConversionBinder {
     void checkDefault(ColumnDescriptor old, ColumnDescriptor column) {
         Expr value = tableExpressions.defaultOf(old);
         Check.that(!old.isGenerated(), "a generated column has no default");
-        if (coercer.toOrNull(value, column.type(), CastContext.ASSIGNMENT, 0) == null) {
+        if (new Coercer(binding, Place.DEFAULT)
+                        .toOrNull(value, column.type(), CastContext.ASSIGNMENT, 0)
+                == null) {
             throw new QuorateException(
                     ErrorCode.DATATYPE_MISMATCH,
                     "default for column \""

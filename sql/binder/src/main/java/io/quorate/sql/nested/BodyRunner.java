@@ -3,6 +3,7 @@ package io.quorate.sql.nested;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
@@ -12,6 +13,7 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -106,6 +108,12 @@ public interface BodyRunner extends AutoCloseable {
 
     /// Throws unless a value meets the constraints of the type's domain, and of the domains of its fields and elements.
     void checkDomain(@Nullable Object value, BodyType type);
+
+    /// The user's cast for an assignment between these types; null if there is none.
+    @Nullable CastDescriptor assignmentCast(SqlType source, SqlType target);
+
+    /// Applies the [#assignmentCast], without the target's modifier.
+    @Nullable Object cast(Object value, SqlType source, SqlType target);
 
     // Running.
 

@@ -36,7 +36,7 @@ public final class SqlBodies {
     /// @param columns null if it returns no rows
     public static boolean fitsResult(TypedRoutine routine, @Nullable List<OutputColumn> columns) {
         try {
-            SqlResult _ = new SqlResult(routine, columns);
+            SqlResult _ = new SqlResult(routine, columns, (_, _) -> null);
             return true;
         } catch (QuorateException error) {
             if (error.code() != ErrorCode.INVALID_FUNCTION_DEFINITION) {

@@ -22,6 +22,8 @@ public final class SqlLanguage implements Language {
         /// For the columns that the last statement had when it last ran.
         @Nullable SqlResult result;
 
+        long namesVersion;
+
         Prepared(TypedRoutine routine, BodyRunner runner) {
             statements =
                     routine.descriptor().body() instanceof RoutineDescriptor.Standard body
@@ -34,9 +36,11 @@ public final class SqlLanguage implements Language {
                                     .toList();
         }
 
-        SqlResult resultOf(TypedRoutine routine, @Nullable List<OutputColumn> columns) {
-            if (result == null || !result.isFor(columns)) {
-                result = new SqlResult(routine, columns);
+        SqlResult resultOf(
+                TypedRoutine routine, BodyRunner runner, @Nullable List<OutputColumn> columns) {
+            if (result == null || !result.isFor(columns) || namesVersion != runner.namesVersion()) {
+                result = new SqlResult(routine, columns, runner::assignmentCast);
+                namesVersion = runner.namesVersion();
             }
             return result;
         }
@@ -56,7 +60,7 @@ public final class SqlLanguage implements Language {
             for (BodyStatement statement : body.statements) {
                 columns = runner.describe(statement, parameters);
             }
-            body.resultOf(routine, columns);
+            body.resultOf(routine, runner, columns);
         } catch (QuorateException error) {
             throw error.position() > 0
                     ? error.withPosition(0)
@@ -99,14 +103,17 @@ public final class SqlLanguage implements Language {
                             () -> new Prepared(routine, runner));
             Variables parameters = new ParameterVariables(routine, arguments);
             if (body.statements.isEmpty()) {
-                body.resultOf(routine, null);
+                body.resultOf(routine, runner, null);
             }
             for (BodyStatement statement : body.statements) {
                 if (++number < body.statements.size()) {
                     runner.run(statement, parameters, 0, BodyRunner.RowSink.DISCARD);
                 } else if (SqlResult.hasDomains(routine)
                         || (SqlResult.hasFieldDomains(routine)
-                                && body.resultOf(routine, runner.describe(statement, parameters))
+                                && body.resultOf(
+                                                routine,
+                                                runner,
+                                                runner.describe(statement, parameters))
                                         .convertsToDomains())) {
                     runChecked(routine, body, parameters, runner, rowsMax, results);
                 } else {
@@ -117,12 +124,12 @@ public final class SqlLanguage implements Language {
                                     parameters,
                                     isVoid ? 0 : rowsMax,
                                     (columns, row) -> {
-                                        SqlResult result = body.resultOf(routine, columns);
+                                        SqlResult result = body.resultOf(routine, runner, columns);
                                         if (!result.isDiscarded()) {
                                             results.accept(result.valueOf(row, runner.format()));
                                         }
                                     });
-                    body.resultOf(routine, ran.columns());
+                    body.resultOf(routine, runner, ran.columns());
                 }
             }
         } catch (QuorateException error) {
@@ -145,7 +152,7 @@ public final class SqlLanguage implements Language {
             int rowsMax,
             Consumer<@Nullable Object> results) {
         BodyStatement last = body.statements.getLast();
-        SqlResult result = body.resultOf(routine, runner.describe(last, parameters));
+        SqlResult result = body.resultOf(routine, runner, runner.describe(last, parameters));
         Consumer<@Nullable Object[]> checked =
                 row -> {
                     Object value = result.valueOf(row, runner.format());

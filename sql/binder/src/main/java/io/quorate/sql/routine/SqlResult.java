@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyType;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ final class SqlResult {
     private final TypedRoutine routine;
     private final @Nullable List<OutputColumn> columns;
     private final SqlType type;
+    private final BiFunction<SqlType, SqlType, @Nullable CastDescriptor> casts;
 
     /// Whether the only column is the result, rather than a field of it.
     private final boolean isWhole;
@@ -37,7 +40,12 @@ final class SqlResult {
     /// Throws 42P13 if the columns do not fit.
     ///
     /// @param columns null if the statement returns no rows
-    SqlResult(TypedRoutine routine, @Nullable List<OutputColumn> columns) {
+    /// @param casts finds a user's assignment cast
+    SqlResult(
+            TypedRoutine routine,
+            @Nullable List<OutputColumn> columns,
+            BiFunction<SqlType, SqlType, @Nullable CastDescriptor> casts) {
+        this.casts = casts;
         this.routine = routine;
         this.columns = columns;
         type = routine.result().type();
@@ -103,6 +111,14 @@ final class SqlResult {
     }
 
     private Coercion coercion(SqlType actual, SqlType wanted, Supplier<String> otherwise) {
+        CastDescriptor own = casts.apply(actual, wanted);
+        if (own != null) {
+            // Rows are converted while the statement runs, when no other function can.
+            if (own.function() != 0 || wanted.typmod() >= 0) {
+                throw mismatch(otherwise.get()).withHint("Apply the user-defined cast explicitly.");
+            }
+            return Casts.inOut(actual, wanted);
+        }
         Coercion coercion = Casts.find(actual, wanted, CastContext.ASSIGNMENT);
         if (coercion == null) {
             throw mismatch(otherwise.get());

@@ -1,7 +1,10 @@
 package io.quorate.sql.stored;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.reference.BoundSql;
@@ -32,5 +35,14 @@ public final class BoundForms {
             OperatorName name, Schema schema) {
         String extension = BoundSql.extensionOf(name);
         return extension != null ? schema.database().extension(extension) : null;
+    }
+
+    /// Throws 42883 if the operator was dropped.
+    public static OperatorDescriptor operator(BoundSql.UserOperator use, Schema schema) {
+        if (schema.object(use.oid()) instanceof OperatorDescriptor operator) {
+            return operator;
+        }
+        throw new QuorateException(
+                ErrorCode.UNDEFINED_FUNCTION, "operator with OID " + use.oid() + " does not exist");
     }
 }

@@ -63,6 +63,22 @@ public final class BoundIds {
                     new BoundSql.RoutineCall(
                             id(routine.oid()), Trees.rewrite(routine.call(), this::replace)));
         }
+        if (form instanceof BoundSql.UserOperator operator) {
+            return BoundSql.write(
+                    new BoundSql.UserOperator(
+                            id(operator.oid()), Trees.rewrite(operator.use(), this::replace)));
+        }
+        if (form instanceof BoundSql.UserCast(BoundSql.Conversion old, Expression operand)) {
+            var conversion =
+                    new BoundSql.Conversion(
+                            id(old.typeOid()),
+                            old.typmod(),
+                            id(old.function()),
+                            old.isExplicit(),
+                            old.isOfElements());
+            return BoundSql.write(
+                    new BoundSql.UserCast(conversion, Trees.rewrite(operand, this::replace)));
+        }
         if (BoundSql.constraintOid(node) >= 0) {
             return new DataStatement.ConflictTarget.Constraint(
                     BoundSql.constraintName(id(BoundSql.constraintOid(node))), 0);

@@ -32,6 +32,7 @@ import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,31 @@ public final class BoundSqlWriter {
     }
 
     private Node visit(Node node) {
+        // A stored operator is noted for the inner node, which is wrapped again.
+        Node bound =
+                BoundSql.read(node) instanceof BoundSql.UserOperator stored
+                        ? visit(stored.use())
+                        : withIds(node);
+        if (resolution.hasUserOperator(node)) {
+            Set<Long> oids = resolution.operators.getOrDefault(node, Set.of());
+            if (oids.size() > 1) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "a definition cannot mix a user-defined operator with others in one construct")
+                        .withHint("Write each comparison out.");
+            }
+            bound =
+                    BoundSql.write(
+                            new BoundSql.UserOperator(
+                                    oids.iterator().next().intValue(), (Expression) bound));
+        }
+        BoundSql.Conversion conversion = resolution.casts.get(node);
+        return conversion == null
+                ? bound
+                : BoundSql.write(new BoundSql.UserCast(conversion, (Expression) bound));
+    }
+
+    private Node withIds(Node node) {
         Expr known = resolution.literals.get(node);
         if (known == null && BoundSql.read(node) instanceof BoundSql.PartitionValue) {
             known = resolution.values.get(node);

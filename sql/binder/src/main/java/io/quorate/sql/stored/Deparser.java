@@ -4,6 +4,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
@@ -298,6 +299,10 @@ public final class Deparser {
     private Expression cast(Expression.Cast cast) {
         Expression operand = shown(cast.operand());
         int oid = BoundSql.id(cast.type().name());
+        if (BoundSql.read(cast.operand()) instanceof BoundSql.UserCast
+                && schema.domain(oid) == null) {
+            return operand;
+        }
         Expr value = resolution.values.get(cast);
         Expr.Constant constant = constantOf(cast.operand());
         if (constant != null
@@ -321,6 +326,14 @@ public final class Deparser {
     private Node call(FunctionCall call) {
         return switch (BoundSql.read(call)) {
             case BoundSql.Value value -> constant(BoundForms.constant(value, schema));
+            case BoundSql.UserOperator use ->
+                    OperatorSyntax.named(
+                            shown(use.use()), operatorName(BoundForms.operator(use, schema)));
+            case BoundSql.UserCast(BoundSql.Conversion conversion, Expression operand) ->
+                    castTo(
+                            shown(operand),
+                            RoutineTypes.of(conversion.typeOid(), schema)
+                                    .withTypmod(conversion.typmod()));
             case BoundSql.CompositeRow row -> visit(BoundForms.row(row, schema));
             case BoundSql.OwnRow _ ->
                     new Expression.Star(List.of(ownTable == null ? "" : ownTable.name()), 0);
@@ -351,6 +364,14 @@ public final class Deparser {
                         routine.schema(),
                         routine.name(),
                         RoutineTypes.isVisible(routine, schema, searchPath));
+    }
+
+    private OperatorName operatorName(OperatorDescriptor operator) {
+        boolean isVisible =
+                operator.isVisible(schema, searchPath)
+                        && !resolution.operatorsWithTwins.contains(operator.oid());
+        return new OperatorName(
+                isVisible ? List.of() : List.of(operator.schema()), operator.name(), 0);
     }
 
     /// The operators of an extension are in its schema.
@@ -405,7 +426,9 @@ public final class Deparser {
                         && cast.operand() == resolution.values.get(operand)
                         && isScalar(cast.type())
                 ? castTo(shown(operand), cast.type())
-                : asBaseType(operand);
+                : resolution.hasUserOperator(parent) && resolution.domainArguments.contains(operand)
+                        ? shown(operand)
+                        : asBaseType(operand);
     }
 
     /// Operators and functions take a column of a domain as its base type.

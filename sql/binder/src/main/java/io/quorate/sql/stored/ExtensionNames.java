@@ -41,7 +41,10 @@ final class ExtensionNames {
 
     /// @param shown what the deparser has made of `stored`
     Node qualified(Node stored, Node shown) {
-        TypeDescriptor type = extensionType(stored);
+        TypeDescriptor type =
+                BoundSql.read(stored) instanceof BoundSql.UserOperator
+                        ? null
+                        : extensionType(stored);
         if (type == null || searchPath.contains(type.schema())) {
             return shown;
         }

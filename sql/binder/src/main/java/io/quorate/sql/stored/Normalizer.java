@@ -21,6 +21,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeCategory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Spells out the shorthands in which one node has several meanings, so that each node can be replaced by
@@ -68,9 +69,14 @@ public final class Normalizer {
         }
         Node spelled =
                 switch (node) {
-                    case Condition.Between between when hasSeveralTypes(between.operand()) ->
+                    case Condition.Between between
+                            when hasSeveralTypes(between.operand())
+                                    || resolution.hasUserOperator(between) ->
                             comparisons(between);
-                    case Condition.InList list when hasSeveralTypes(list.operand()) ->
+                    case Condition.InList list
+                            when hasSeveralTypes(list.operand())
+                                    || resolution.operators.getOrDefault(list, Set.of()).size()
+                                            > 1 ->
                             comparisons(list);
                     case Indirection access when resolution.wholeRows.containsKey(access.base()) ->
                             ofWholeRow(access);
@@ -131,7 +137,8 @@ public final class Normalizer {
     private boolean hasSeveralTypes(Expression operand) {
         return operand instanceof Compound.Row row
                 ? row.elements().stream().anyMatch(this::hasSeveralTypes)
-                : resolution.literalsOfSeveralTypes.contains(operand);
+                : resolution.literalsOfSeveralTypes.contains(operand)
+                        || resolution.casts.containsKey(operand);
     }
 
     /// With comparisons for each BETWEEN. It is parsed again, so that each use of an operand is a node of its own.
@@ -166,7 +173,7 @@ public final class Normalizer {
                         operator(negated ? ">" : "<=", between.operand(), high)));
     }
 
-    private static Expression comparisons(Condition.InList list) {
+    static Expression comparisons(Condition.InList list) {
         String symbol = list.negated() ? "<>" : "=";
         return joined(
                 list.negated(),

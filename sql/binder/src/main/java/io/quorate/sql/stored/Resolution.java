@@ -1,6 +1,8 @@
 package io.quorate.sql.stored;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -19,6 +21,7 @@ import io.quorate.sql.parse.ast.TableExpression.Join;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.SqlType;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,6 +45,9 @@ public final class Resolution {
     final Map<Node, RangeEntry> entries = new IdentityHashMap<>();
     final Map<Node, Relation> relations = new IdentityHashMap<>();
     final Map<Node, RoutineDescriptor> routines = new IdentityHashMap<>();
+    final Map<Node, Set<Long>> operators = new IdentityHashMap<>();
+    final Set<Long> operatorsWithTwins = new HashSet<>();
+    final Map<Node, BoundSql.Conversion> casts = new IdentityHashMap<>();
     final Set<Node> domainArguments = Collections.newSetFromMap(new IdentityHashMap<>());
     final Map<Node, List<Name>> joinColumns = new IdentityHashMap<>();
     final Map<Node, Integer> firstColumns = new IdentityHashMap<>();
@@ -173,6 +179,40 @@ public final class Resolution {
                 domainArguments.add(call.arguments().get(i).value());
             }
         }
+    }
+
+    /// Notes an operator of an expression. Throws 0A000 if no node could hold a user's.
+    ///
+    /// @param oid 0 for a built-in operator
+    public void operator(@Nullable Expression site, long oid) {
+        if (site != null) {
+            operators.computeIfAbsent(site, _ -> new LinkedHashSet<>()).add(oid);
+        } else if (oid != 0) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "a definition cannot use a user-defined operator in JOIN ... USING")
+                    .withHint("Use JOIN ... ON.");
+        }
+    }
+
+    /// Notes that a built-in operator has the symbol and operand types of this user's operator.
+    public void hasBuiltInTwin(long operator) {
+        operatorsWithTwins.add(operator);
+    }
+
+    boolean hasUserOperator(Node node) {
+        return operators.getOrDefault(node, Set.of()).stream().anyMatch(oid -> oid != 0);
+    }
+
+    /// Notes a user's cast. Throws 0A000 if its operand has no node, as a column of a set operation may not.
+    public void cast(@Nullable Expression operand, BoundSql.Conversion conversion) {
+        if (operand == null) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "a definition cannot apply a user-defined cast implicitly at this place")
+                    .withHint("Add an explicit cast.");
+        }
+        casts.put(operand, conversion);
     }
 
     /// The columns that a NATURAL join compares.

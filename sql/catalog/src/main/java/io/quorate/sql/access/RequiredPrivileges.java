@@ -111,7 +111,7 @@ public final class RequiredPrivileges {
     /// Throws INSUFFICIENT_PRIVILEGE. The owners of views are checked for a superuser too.
     public void check(Principal invoker) {
         Passed last = passed;
-        if (needs.isEmpty()
+        if ((needs.isEmpty() && namespaces.isEmpty())
                 || (last != null
                         && last.role() == invoker.oid()
                         && last.schema().refersTo(invoker.schema()))) {
@@ -208,6 +208,11 @@ public final class RequiredPrivileges {
             if (isLookedUp) {
                 namespaces.add(routine.schema());
             }
+        }
+
+        /// Requires USAGE of a schema in which the statement looks up a name.
+        public void lookUpIn(String namespace) {
+            namespaces.add(namespace);
         }
 
         /// Changes through a view need the same right on its base.

@@ -1,6 +1,7 @@
 package io.quorate.sql.access;
 
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -100,15 +101,16 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
                 schema);
     }
 
-    /// The objects that are not temporary, each table followed by its partitions in shared storage.
+    /// The objects that have owners and are not temporary, each table followed by its partitions in shared storage.
     public static List<Securable> withPartitions(Stream<CatalogObject> objects, Schema schema) {
         List<Securable> all = new ArrayList<>();
-        objects.forEach(object -> {
-            all.add(of(object, schema));
-            if (object instanceof TableDescriptor table) {
-                schema.partsOf(table).forEach(each -> all.add(of(each)));
-            }
-        });
+        objects.filter(object -> !(object instanceof CastDescriptor))
+                .forEach(object -> {
+                    all.add(of(object, schema));
+                    if (object instanceof TableDescriptor table) {
+                        schema.partsOf(table).forEach(each -> all.add(of(each)));
+                    }
+                });
         all.removeIf(Securable::isTemporary);
         return all;
     }

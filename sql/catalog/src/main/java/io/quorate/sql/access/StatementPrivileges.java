@@ -293,6 +293,7 @@ public final class StatementPrivileges {
             case ObjectStatement.AlterSearchMapping alter ->
                     requireOwner(ObjectKind.TEXT_SEARCH_CONFIGURATION, alter.name());
             case ObjectStatement.CreateEnum create -> requireCreate(create.name());
+            case ObjectStatement.CreateRange create -> requireCreate(create.name());
             case ObjectStatement.CreateComposite create -> requireCreate(create.name());
             case ObjectStatement.CreateDomain create -> requireCreate(create.name());
             case ObjectStatement.CreateObject create -> requireCreate(create.name());
@@ -344,7 +345,7 @@ public final class StatementPrivileges {
             case ObjectStatement.Drop drop ->
                     drop.names().forEach(name -> objects(drop.kind(), name).forEach(this::drop));
             case ObjectStatement.Truncate truncate -> truncate(truncate);
-            case ObjectStatement.OnRoutines _ -> {
+            case ObjectStatement.OnRoutines _, ObjectStatement.OnOperators _ -> {
                 // Overloads are resolved as it runs, so it checks as it goes.
             }
             case ObjectStatement.CreateDatabase create -> createDatabase(create);

@@ -25,6 +25,12 @@ public enum CatalogKind {
             CommentTarget.COLLATION,
             Storage.ROW,
             ClusterFeature.COLLATIONS),
+    OPERATOR(
+            OperatorDescriptor.class,
+            CommentTarget.OPERATOR,
+            Storage.ROW,
+            ClusterFeature.USER_OPERATORS),
+    CAST(CastDescriptor.class, CommentTarget.CAST, Storage.ROW, ClusterFeature.USER_OPERATORS),
     EXTENSION(DatabaseDescriptor.Extension.class, CommentTarget.EXTENSION, Storage.EMBEDDED, null),
     TEXT_SEARCH_CONFIGURATION(
             TextSearchDescriptor.class,

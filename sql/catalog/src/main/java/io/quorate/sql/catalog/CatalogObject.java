@@ -10,6 +10,7 @@ import java.util.List;
 /// [CatalogKind] lists the implementations. See "A kind of object" in `docs/internals/extending.md`.
 public sealed interface CatalogObject
         permits CatalogObject.InSchema,
+                CastDescriptor,
                 DatabaseDescriptor,
                 DatabaseDescriptor.Extension,
                 NamespaceDescriptor,

@@ -28,7 +28,6 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +41,10 @@ public final class References {
                     CommentTarget.RELATION,
                     SqlType.REGTYPE.oid(),
                     CommentTarget.TYPE,
+                    SqlType.REGOPER.oid(),
+                    CommentTarget.OPERATOR,
+                    SqlType.REGOPERATOR.oid(),
+                    CommentTarget.OPERATOR,
                     SqlType.REGNAMESPACE.oid(),
                     CommentTarget.NAMESPACE,
                     SqlType.REGCONFIG.oid(),
@@ -63,6 +66,16 @@ public final class References {
             case ViewDescriptor view -> out.ofView(view);
             case TypeDescriptor type -> out.ofType(type);
             case RoutineDescriptor routine -> out.ofRoutine(routine);
+            case OperatorDescriptor operator -> {
+                operator.operandTypes().forEach(type -> out.on(self, CommentTarget.TYPE, type));
+                out.on(self, CommentTarget.TYPE, operator.resultType());
+                out.on(self, CommentTarget.ROUTINE, operator.function());
+            }
+            case CastDescriptor cast -> {
+                out.on(self, CommentTarget.TYPE, cast.source());
+                out.on(self, CommentTarget.TYPE, cast.target());
+                out.on(self, CommentTarget.ROUTINE, cast.function());
+            }
             case SequenceDescriptor sequence ->
                     out.add(
                             self,
@@ -165,6 +178,13 @@ public final class References {
                             onCollation(
                                     relation(composite.relationOid(), each.number()),
                                     each.collation()));
+        } else if (type instanceof TypeDescriptor.RangeType range) {
+            onType(self, range.subtype(), 0);
+            on(self, CommentTarget.COLLATION, range.collation());
+            on(self, CommentTarget.ROUTINE, range.difference());
+        } else if (type instanceof TypeDescriptor.MultirangeType multirange) {
+            add(self, address(CommentTarget.TYPE, multirange.range().oid()), Type.INTERNAL);
+            embeds(self, multirange.range());
         } else if (type instanceof TypeDescriptor.DomainType domain) {
             onType(self, domain.type(), domain.domain());
             onCollation(self, domain.collation());
@@ -181,6 +201,9 @@ public final class References {
     private void ofRoutine(RoutineDescriptor routine) {
         CommentTarget self = routine.address();
         on(self, CommentTarget.TYPE, routine.typeOid());
+        if (routine.isConstructor()) {
+            add(self, address(CommentTarget.TYPE, routine.typeOid()), Type.INTERNAL);
+        }
         for (RoutineDescriptor.Parameter parameter : routine.parameters()) {
             on(self, CommentTarget.TYPE, parameter.typeOid());
             onExpression(self, parameter.defaultSql());
@@ -197,6 +220,7 @@ public final class References {
             on(self, CommentTarget.ROUTINE, steps.transitionFunction());
             on(self, CommentTarget.ROUTINE, steps.finalFunction());
             on(self, CommentTarget.ROUTINE, steps.combineFunction());
+            on(self, CommentTarget.OPERATOR, steps.sortOperator());
         }
     }
 
@@ -244,9 +268,13 @@ public final class References {
     }
 
     void embeds(CommentTarget from, SqlType type) {
-        SqlType itself = Objects.requireNonNullElse(type.element(), type);
-        add(from, address(CommentTarget.TYPE, itself.oid()), Type.EMBEDDED);
-        itself.fields().forEach(field -> embeds(from, field.type()));
+        if (!type.isArray()) {
+            add(from, address(CommentTarget.TYPE, type.oid()), Type.EMBEDDED);
+        }
+        if (type.element() != null) {
+            embeds(from, type.element());
+        }
+        type.fields().forEach(field -> embeds(from, field.type()));
     }
 
     void onCollation(CommentTarget from, @Nullable Collation collation) {
@@ -339,6 +367,13 @@ public final class References {
             }
         } else if (form instanceof BoundSql.CompositeRow row) {
             targets.add(new Id(CommentTarget.TYPE, row.typeOid(), 0));
+        } else if (form instanceof BoundSql.UserOperator use) {
+            targets.add(new Id(CommentTarget.OPERATOR, use.oid(), 0));
+        } else if (form instanceof BoundSql.UserCast(BoundSql.Conversion conversion, _)) {
+            targets.add(new Id(CommentTarget.TYPE, conversion.typeOid(), 0));
+            if (conversion.function() != 0) {
+                targets.add(new Id(CommentTarget.ROUTINE, conversion.function(), 0));
+            }
         } else if (form instanceof BoundSql.RoutineCall call) {
             targets.add(new Id(CommentTarget.ROUTINE, call.oid(), 0));
             routineCalls.add(call.call());

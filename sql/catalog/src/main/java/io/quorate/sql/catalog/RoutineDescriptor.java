@@ -29,6 +29,7 @@ public record RoutineDescriptor(
 
     public static final String SQL = "sql";
     public static final String PLPGSQL = "plpgsql";
+    public static final String INTERNAL = "internal";
 
     public RoutineDescriptor {
         parameters = List.copyOf(parameters);
@@ -123,13 +124,15 @@ public record RoutineDescriptor(
     /// @param combineFunction 0 for none; kept for the catalog, since these aggregates run in one place
     /// @param initial the text of the first state; null for NULL
     /// @param hasFinalExtra whether the final function also takes a NULL for each argument
+    /// @param sortOperator 0 for none; only the catalog shows it
     public record Aggregation(
             long transitionFunction,
             long typeOid,
             long finalFunction,
             long combineFunction,
             @Nullable String initial,
-            boolean hasFinalExtra)
+            boolean hasFinalExtra,
+            long sortOperator)
             implements Body {
         @Override
         public Aggregation renumbered(IdMap ids) {
@@ -138,6 +141,7 @@ public record RoutineDescriptor(
                     .map(Aggregation::typeOid, ids::id)
                     .map(Aggregation::finalFunction, ids::id)
                     .map(Aggregation::combineFunction, ids::id)
+                    .map(Aggregation::sortOperator, ids::id)
                     .build();
         }
     }
@@ -189,6 +193,11 @@ public record RoutineDescriptor(
         return !(body instanceof Standard);
     }
 
+    /// Whether it constructs a user's range or multirange. Its source is then the name of a built-in implementation.
+    public boolean isConstructor() {
+        return body instanceof Source source && source.language().equals(INTERNAL);
+    }
+
     public boolean hasBoundBody() {
         return body instanceof Standard standard && standard.isBound();
     }
@@ -197,7 +206,7 @@ public record RoutineDescriptor(
         return switch (body) {
             case Source source -> source.language();
             case Standard _ -> SQL;
-            case Aggregation _ -> "internal";
+            case Aggregation _ -> INTERNAL;
         };
     }
 

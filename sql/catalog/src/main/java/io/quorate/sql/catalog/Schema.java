@@ -565,6 +565,61 @@ public final class Schema {
         return found;
     }
 
+    /// The constructors of a range or multirange type, and the multirange type of a range type.
+    public List<CatalogObject> companionsOf(TypeDescriptor type) {
+        return referrersOf(type).stream()
+                .filter(each ->
+                        each instanceof RoutineDescriptor routine
+                                ? routine.isConstructor() && routine.typeOid() == type.oid()
+                                : type instanceof TypeDescriptor.RangeType range
+                                        && range.multirangeOid() == each.oid())
+                .toList();
+    }
+
+    /// The users' operators with a symbol, in the order of the search path.
+    public List<OperatorDescriptor> findOperators(
+            @Nullable String schema, String symbol, List<String> searchPath) {
+        List<OperatorDescriptor> found = new ArrayList<>(0);
+        for (String candidate : candidates(schema, searchPath)) {
+            for (Object each : having(Entry.key(CatalogKind.OPERATOR, candidate, symbol))) {
+                found.add((OperatorDescriptor) each);
+            }
+        }
+        return found;
+    }
+
+    /// The first of [#findOperators] with exactly these operand types.
+    public @Nullable OperatorDescriptor findOperator(
+            @Nullable String schema, String symbol, List<Long> types, List<String> searchPath) {
+        return findOperators(schema, symbol, searchPath).stream()
+                .filter(each -> each.operandTypes().equals(types))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// The users' casts from a type.
+    public List<CastDescriptor> castsFrom(long source) {
+        List<Object> found = having(Entry.key(Kind.CAST, source));
+        return found.isEmpty()
+                ? List.of()
+                : found.stream().map(CastDescriptor.class::cast).toList();
+    }
+
+    public @Nullable CastDescriptor findCast(long source, long target) {
+        for (CastDescriptor cast : castsFrom(source)) {
+            if (cast.target() == target) {
+                return cast;
+            }
+        }
+        return null;
+    }
+
+    /// Whether users have defined operators or casts. This is not recorded, so it may only skip work that their lookups would need.
+    public boolean hasOperatorsOrCasts() {
+        return !objects.of(CatalogKind.OPERATOR).isEmpty()
+                || !objects.of(CatalogKind.CAST).isEmpty();
+    }
+
     /// The user's collation of that oid.
     public @Nullable CollationDescriptor collation(long oid) {
         return byOid(objects.collations(), oid);

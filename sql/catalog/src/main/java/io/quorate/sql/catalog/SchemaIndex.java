@@ -49,6 +49,8 @@ public record SchemaIndex(
         CONSTRAINT,
         /// The oid of a partition, index or constraint, or of the array type or relation of a type.
         PART,
+        /// The oid of a cast's source type.
+        CAST,
         /// The oid of a table's parent.
         PARENT,
         /// The target of a [Reference]: an oid, or the name of a schema or extension.
@@ -156,6 +158,7 @@ public record SchemaIndex(
                 case TypeDescriptor.DomainType domain ->
                         domain.checks().forEach(check -> oids.add(check.oid()));
                 case TypeDescriptor.EnumType _, TypeDescriptor.ExtensionType _ -> {}
+                case TypeDescriptor.RangeType _, TypeDescriptor.MultirangeType _ -> {}
             }
         }
         return oids;
@@ -180,6 +183,8 @@ public record SchemaIndex(
 
                 case ViewDescriptor view -> name(Kind.RELATION, view.schema(), view.name());
                 case TableDescriptor table -> names(table);
+                case CastDescriptor cast ->
+                        all.add(new Entry(Kind.CAST, cast.source(), "", "", owner));
                 case CatalogObject.InSchema object ->
                         all.add(
                                 new Entry(

@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
@@ -299,6 +300,76 @@ public sealed interface TypeDescriptor extends CatalogObject.InSchema {
                     .map(DomainType::domain, ids::id)
                     .map(DomainType::collation, ids::collation)
                     .build();
+        }
+    }
+
+    /// `CREATE TYPE … AS RANGE`. Its multirange type and its constructors are objects that depend on it internally.
+    ///
+    /// @param collation the oid of a collation that sorts by code point; 0 if the subtype has none
+    /// @param difference the function of `subtype_diff`, or 0. Only the catalog shows it
+    record RangeType(
+            long oid,
+            long arrayOid,
+            String schema,
+            String name,
+            SqlType subtype,
+            long multirangeOid,
+            long collation,
+            long difference)
+            implements TypeDescriptor {
+        @Override
+        public SqlType type() {
+            return RangeTypes.range((int) oid, name, (int) arrayOid, subtype);
+        }
+
+        public RangeType withSubtype(SqlType newSubtype) {
+            return RecordCopy.of(this).set(RangeType::subtype).to(newSubtype).build();
+        }
+
+        @Override
+        public TypeDescriptor withName(String newSchema, String newName) {
+            return RecordCopy.of(this)
+                    .set(RangeType::schema)
+                    .to(newSchema)
+                    .set(RangeType::name)
+                    .to(newName)
+                    .build();
+        }
+
+        @Override
+        public RangeType renumbered(IdMap ids) {
+            return new RangeType(
+                    ids.id(oid),
+                    ids.id(arrayOid),
+                    schema,
+                    name,
+                    ids.type(subtype),
+                    ids.id(multirangeOid),
+                    ids.id(collation),
+                    ids.id(difference));
+        }
+    }
+
+    /// The multirange type of a [RangeType].
+    record MultirangeType(long oid, long arrayOid, String schema, String name, SqlType range)
+            implements TypeDescriptor {
+        @Override
+        public SqlType type() {
+            return RangeTypes.multirange((int) oid, name, (int) arrayOid, range);
+        }
+
+        public MultirangeType withRange(SqlType newRange) {
+            return new MultirangeType(oid, arrayOid, schema, name, newRange);
+        }
+
+        @Override
+        public TypeDescriptor withName(String newSchema, String newName) {
+            return new MultirangeType(oid, arrayOid, newSchema, newName, range);
+        }
+
+        @Override
+        public MultirangeType renumbered(IdMap ids) {
+            return new MultirangeType(ids.id(oid), ids.id(arrayOid), schema, name, ids.type(range));
         }
     }
 

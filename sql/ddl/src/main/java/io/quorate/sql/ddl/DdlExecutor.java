@@ -33,6 +33,8 @@ import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
+import io.quorate.sql.ddl.routine.OperatorChanges;
+import io.quorate.sql.ddl.routine.RangeBuilder;
 import io.quorate.sql.ddl.routine.RoutineChanges;
 import io.quorate.sql.ddl.routine.RoutineSession;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -59,6 +61,7 @@ import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.OperatorCommand;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoleStatement;
@@ -319,6 +322,17 @@ public final class DdlExecutor {
     public String run(RoutineCommand command, RoutineSession session) {
         return new RoutineChanges(session, name -> schemaFor(name, Persistence.PERMANENT, session))
                 .run(command);
+    }
+
+    public String run(OperatorCommand command, RoutineSession session) {
+        return new OperatorChanges(session, name -> schemaFor(name, Persistence.PERMANENT, session))
+                .run(command);
+    }
+
+    public void createRange(ObjectStatement.CreateRange statement, RoutineSession session) {
+        new RangeBuilder(
+                        statement, session, name -> schemaFor(name, Persistence.PERMANENT, session))
+                .create();
     }
 
     /// ALTER TABLE; does nothing where IF EXISTS found none.

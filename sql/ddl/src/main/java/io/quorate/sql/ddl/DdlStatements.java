@@ -233,6 +233,11 @@ public final class DdlStatements {
                 new ObjectChanges(session).alter(alter);
                 yield "ALTER " + alter.kind().sql();
             }
+            case ObjectStatement.OnOperators operators -> ddl.run(operators.command(), session);
+            case ObjectStatement.CreateRange create -> {
+                ddl.createRange(create, session);
+                yield "CREATE TYPE";
+            }
             case ObjectStatement.CreateEnum create -> {
                 ddl.createEnum(create, session);
                 yield "CREATE TYPE";

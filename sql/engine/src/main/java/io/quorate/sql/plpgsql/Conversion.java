@@ -23,6 +23,8 @@ final class Conversion {
     private @Nullable SqlType lastSource;
     private @Nullable SqlType lastTarget;
     private @Nullable Coercion lastCast;
+    private long lastVersion;
+    private boolean hasUserCast;
 
     /// @param target not `record`
     @Nullable Object apply(
@@ -55,15 +57,23 @@ final class Conversion {
     }
 
     private @Nullable Object cast(Object value, SqlType source, SqlType target, BodyRunner runner) {
-        if (source != lastSource || target != lastTarget) {
-            lastCast = Casts.find(source, target, CastContext.ASSIGNMENT);
+        long version = runner.namesVersion();
+        if (source != lastSource || target != lastTarget || version != lastVersion) {
+            hasUserCast = runner.assignmentCast(source, target) != null;
+            lastCast =
+                    Casts.find(
+                            hasUserCast ? target.withTypmod(-1) : source,
+                            target,
+                            CastContext.ASSIGNMENT);
             lastSource = source;
             lastTarget = target;
+            lastVersion = version;
         }
         Coercion cast = lastCast;
         if (cast != null) {
             return cast.apply(
-                    value, cast.dependsOnSession() ? runner.format() : SessionFormat.DEFAULT);
+                    hasUserCast ? runner.cast(value, source, target) : value,
+                    cast.dependsOnSession() ? runner.format() : SessionFormat.DEFAULT);
         }
         return Check.present(
                         Casts.find(SqlType.UNKNOWN, target, CastContext.ASSIGNMENT),

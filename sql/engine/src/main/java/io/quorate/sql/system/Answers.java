@@ -21,6 +21,7 @@ import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.pgcatalog.Descriptions;
 import io.quorate.sql.system.pgcatalog.ObjectIdentities;
 import io.quorate.sql.system.pgcatalog.ObjectIndex;
+import io.quorate.sql.system.pgcatalog.OperatorNames;
 import io.quorate.sql.system.pgcatalog.PartitionFamily;
 import io.quorate.sql.system.pgcatalog.TextSearchFamily;
 import io.quorate.sql.system.pgcatalog.TriggerFamily;
@@ -52,8 +53,7 @@ record Answers(CatalogNames names, Definitions definitions) {
             case "pg_type_is_visible" -> isTypeVisible((int) oid(arguments));
             case "enum_first", "enum_last", "enum_range" -> labels(function, arguments);
             case "pg_function_is_visible" -> names.routines().exists(oid(arguments)) ? true : null;
-            case "pg_operator_is_visible" ->
-                    names.routines().operatorName(oid(arguments)) != null ? true : null;
+            case "pg_operator_is_visible" -> new OperatorNames(names).isVisible(oid(arguments));
             case "pg_ts_config_is_visible" -> isVisible(TextSearchKind.CONFIGURATION, arguments);
             case "pg_ts_dict_is_visible" -> isVisible(TextSearchKind.DICTIONARY, arguments);
             case "pg_ts_parser_is_visible" -> isVisible(TextSearchKind.PARSER, arguments);

@@ -100,8 +100,9 @@ public final class SystemCatalog {
                         types,
                         schema -> definitions(schema, List.of(), SessionFormat.DEFAULT))
                 .register(contents);
-        new IndexFamily(types, functions.operators()).register(contents);
-        new TypeFamily(types).register(contents);
+        IndexFamily indexes = new IndexFamily(types, functions.operators());
+        indexes.register(contents);
+        new TypeFamily(types, indexes).register(contents);
         CollationFamily.register(contents);
         new RoutineFamily(functions).register(contents);
         new ClusterFamily().register(contents);

@@ -47,8 +47,9 @@ final class DependencyMatrixTest {
               UNION ALL SELECT 'column', relnamespace, concat_ws(' ', relname, attname, atthasdef), 10
                 FROM pg_class c JOIN pg_attribute ON attrelid = c.oid
                 WHERE c.oid >= 16384 AND attnum > 0 AND NOT attisdropped AND relkind IN ('r', 'p', 'c', 'v', 'm')
-              UNION ALL SELECT 'type', typnamespace, typname, typowner FROM pg_type WHERE typtype IN ('e', 'd')
-              UNION ALL SELECT 'routine', pronamespace, proname, proowner FROM pg_proc WHERE length(proname) = 1
+              UNION ALL SELECT 'type', typnamespace, typname, typowner FROM pg_type WHERE typtype IN ('e', 'd', 'r')
+              UNION ALL SELECT 'operator', oprnamespace, oprname, oprowner FROM pg_operator WHERE oprname = '+'
+              UNION ALL SELECT 'routine', pronamespace, proname, proowner FROM pg_proc WHERE length(proname) = 1 AND prosrc !~ 'constructor'
               UNION ALL SELECT 'constraint', connamespace, conname, 10 FROM pg_constraint
                 WHERE contype <> 'f' OR conparentid = 0
               UNION ALL SELECT 'collation', collnamespace, collname, collowner FROM pg_collation

@@ -92,11 +92,16 @@ final class GuardKeys {
     }
 
     private void add(ByteSlice group, Range range) {
+        List<Long> widths = widths(range);
+        if (widths.isEmpty()) {
+            addGroup(group);
+            return;
+        }
         long low = ordinal(range.lower());
         long high = ordinal(range.upper());
         List<ByteSlice> cells = List.of(key(group, 0, 0));
         int level = 0;
-        for (long width : widths(range)) {
+        for (long width : widths) {
             long first = Math.floorDiv(low, width);
             long more = Math.floorDiv(high, width) - first;
             if (Long.compareUnsigned(more, CELLS_MAX) >= 0) {
@@ -116,13 +121,14 @@ final class GuardKeys {
         exclusive.addAll(cells);
     }
 
+    /// Empty for subtypes that have no cells, such as text.
     private static List<Long> widths(Range range) {
         return switch (RangeTypes.elementOf(range.type()).kind()) {
-            case TIMESTAMP, TIMESTAMPTZ -> TIME_WIDTHS;
+            case TIME, TIMESTAMP, TIMESTAMPTZ -> TIME_WIDTHS;
             case DATE -> DATE_WIDTHS;
-            case INT4 -> INT4_WIDTHS;
+            case INT2, INT4 -> INT4_WIDTHS;
             case INT8, NUMERIC -> INT8_WIDTHS;
-            default -> throw Check.unreachable("a range of " + range.type().name());
+            default -> List.of();
         };
     }
 

@@ -4,6 +4,7 @@ import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.function.SettingDependence;
+import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.Types;
@@ -18,6 +19,12 @@ public final class Pushdown {
     }
 
     public static boolean isPortable(SqlType type) {
+        SqlType element = type.element();
+        if (element != null
+                && (RangeTypes.isRangeOrMultirange(type)
+                        || RangeTypes.isRangeOrMultirange(element))) {
+            return isPortable(element);
+        }
         return type.kind() != TypeKind.PSEUDO
                 && type.kind() != TypeKind.RECORD
                 && type.kind() != TypeKind.JSONPATH

@@ -1,6 +1,7 @@
 package io.quorate.sql.function;
 
 import io.quorate.sql.type.SqlType;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A row of `pg_operator`.
@@ -38,5 +39,12 @@ public record SqlOperator(
                         negator.function(),
                         negator.commutatorOid(),
                         new Negator(oid, symbol, function, commutatorOid));
+    }
+
+    /// The oids of the one or two operand types.
+    public List<Long> operandTypes() {
+        return left == null
+                ? List.of((long) right.oid())
+                : List.of((long) left.oid(), (long) right.oid());
     }
 }

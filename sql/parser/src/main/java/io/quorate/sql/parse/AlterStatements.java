@@ -52,6 +52,10 @@ final class AlterStatements {
             case "domain" -> domain(position);
             case "extension" -> extension(position);
             case "statistics" -> new TuningStatements(grammar).alterStatistics(position);
+            case "operator" -> {
+                tokens.next();
+                yield new OperatorStatements(grammar).alter(position);
+            }
 
             case "database" -> database(position);
             case "default" -> grammar.roles.defaultPrivileges(position);
@@ -127,7 +131,6 @@ final class AlterStatements {
                 "foreign",
                 "language",
                 "large",
-                "operator",
                 "procedural",
                 "rule",
                 "server",

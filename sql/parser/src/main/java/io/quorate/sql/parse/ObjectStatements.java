@@ -27,14 +27,12 @@ final class ObjectStatements {
     private static final Set<String> UNSUPPORTED =
             Set.of(
                     "access",
-                    "cast",
                     "constraint",
                     "conversion",
                     "default",
                     "event",
                     "foreign",
                     "language",
-                    "operator",
                     "procedural",
                     "rule",
                     "server",
@@ -81,6 +79,12 @@ final class ObjectStatements {
         }
         if (tokens.at("type")) {
             return createType(position);
+        }
+        if (tokens.accept("operator")) {
+            return new OperatorStatements(grammar).createOperator(position);
+        }
+        if (tokens.accept("cast")) {
+            return new OperatorStatements(grammar).createCast(position);
         }
         if (tokens.at("domain")) {
             return createDomain(position);
@@ -161,6 +165,9 @@ final class ObjectStatements {
         if (RoutineStatements.isRoutine(kind)) {
             return grammar.routines.drop(kind, position);
         }
+        if (kind == ObjectKind.OPERATOR || kind == ObjectKind.CAST) {
+            return new OperatorStatements(grammar).drop(kind, position);
+        }
         if (!kinds.isPlain(kind) && !kinds.isOfTable(kind)) {
             return grammar.statements.unsupported("drop " + kind.sql(), position);
         }
@@ -195,6 +202,9 @@ final class ObjectStatements {
         ObjectKind kind = kinds.kind();
         if (RoutineStatements.isRoutine(kind)) {
             return grammar.routines.comment(kind, position);
+        }
+        if (kind == ObjectKind.OPERATOR || kind == ObjectKind.CAST) {
+            return new OperatorStatements(grammar).comment(kind, position);
         }
         QualifiedName name;
         if (kind == ObjectKind.CONSTRAINT) {
@@ -291,6 +301,9 @@ final class ObjectStatements {
                     tokens.at(")") ? List.of() : grammar.names.commaList(tokens::string);
             tokens.expect(")");
             return new ObjectStatement.CreateEnum(name, labels, position);
+        }
+        if (tokens.accept("as", "range")) {
+            return new ObjectStatement.CreateRange(name, grammar.routines.definition(), position);
         }
         if (!tokens.at("as", "(")) {
             return grammar.statements.unsupported("create type", position);

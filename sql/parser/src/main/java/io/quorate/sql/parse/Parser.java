@@ -2,6 +2,7 @@ package io.quorate.sql.parse;
 
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.OperatorCommand;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.Statement;
@@ -84,6 +85,12 @@ public final class Parser {
     public static RoutineCommand.Signature parseSignature(String sql) {
         Grammar grammar = new Grammar(sql);
         return whole(grammar, grammar.routines.signature());
+    }
+
+    /// Parses an operator with its operand types, such as `+(int, int)`.
+    public static OperatorCommand.Target parseOperator(String sql) {
+        Grammar grammar = new Grammar(sql);
+        return whole(grammar, new OperatorStatements(grammar).operator());
     }
 
     private static Statement statement(Grammar grammar) {

@@ -7,9 +7,9 @@ import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoutineCommand;
-import io.quorate.sql.parse.ast.RoutineCommand.AggregateOption;
 import io.quorate.sql.parse.ast.RoutineCommand.Attribute;
 import io.quorate.sql.parse.ast.RoutineCommand.Clause;
+import io.quorate.sql.parse.ast.RoutineCommand.DefinitionOption;
 import io.quorate.sql.parse.ast.RoutineCommand.Parameter;
 import io.quorate.sql.parse.ast.RoutineCommand.Signature;
 import io.quorate.sql.parse.ast.RoutineCommand.StandardBody;
@@ -305,9 +305,8 @@ final class RoutineStatements {
     private Statement createAggregate(boolean orReplace, QualifiedName name, int position) {
         boolean isOld = tokens.peek(2).is("=");
         List<Parameter> parameters = new ArrayList<>(isOld ? List.of() : parameters(false));
-        tokens.expect("(");
-        List<AggregateOption> options = new ArrayList<>();
-        for (AggregateOption option : grammar.names.commaList(this::aggregateOption)) {
+        List<DefinitionOption> options = new ArrayList<>();
+        for (DefinitionOption option : definition()) {
             TypeName type = option.type();
             if (!isOld || !option.name().text().equals("basetype")) {
                 options.add(option);
@@ -318,24 +317,31 @@ final class RoutineStatements {
                         "BASETYPE must be the name of a type", option.name().position());
             }
         }
-        tokens.expect(")");
         return new ObjectStatement.OnRoutines(
                 new RoutineCommand.CreateAggregate(orReplace, name, parameters, options), position);
     }
 
-    private AggregateOption aggregateOption() {
+    /// Reads `(name = value, …)`.
+    List<DefinitionOption> definition() {
+        tokens.expect("(");
+        List<DefinitionOption> options = grammar.names.commaList(this::definitionOption);
+        tokens.expect(")");
+        return options;
+    }
+
+    private DefinitionOption definitionOption() {
         Name name = tokens.label();
         if (!tokens.accept("=")) {
-            return new AggregateOption(name, null, null);
+            return new DefinitionOption(name, null, null, null);
         }
-        if (tokens.peek().isTypeOrFunctionName() || grammar.types.atBuiltIn()) {
-            return new AggregateOption(name, grammar.types.type(), null);
+        if (tokens.at("operator", "(")
+                || (grammar.names.atBareOperator()
+                        && (tokens.peek(1).is(",") || tokens.peek(1).is(")")))) {
+            return new DefinitionOption(name, null, grammar.names.operator(), null);
         }
-        boolean isOperator = tokens.at(TokenKind.OPERATOR) || tokens.atAny("<", ">");
-        return new AggregateOption(
-                name,
-                null,
-                isOperator ? grammar.names.operator().symbol() : grammar.options.scalar());
+        return tokens.peek().isTypeOrFunctionName() || grammar.types.atBuiltIn()
+                ? new DefinitionOption(name, grammar.types.type(), null, null)
+                : new DefinitionOption(name, null, null, grammar.options.scalar());
     }
 
     private static QuorateException unsupported(String what, int position) {

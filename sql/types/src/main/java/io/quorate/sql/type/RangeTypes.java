@@ -30,7 +30,23 @@ public final class RangeTypes {
 
     private RangeTypes() {}
 
-    /// The type of sets of ranges of a type.
+    public static boolean isRangeOrMultirange(SqlType type) {
+        return type.kind() == TypeKind.RANGE || type.kind() == TypeKind.MULTIRANGE;
+    }
+
+    /// Whether a range type has a canonical form. A user's has none, whatever its subtype.
+    public static boolean isDiscrete(SqlType range) {
+        return range.sameTypeAs(INT4RANGE)
+                || range.sameTypeAs(INT8RANGE)
+                || range.sameTypeAs(DATERANGE);
+    }
+
+    /// Copies a range or multirange type with another element type.
+    public static SqlType withElement(SqlType type, SqlType element) {
+        return of(type.oid(), type.name(), type.kind(), type.category(), type.arrayOid(), element);
+    }
+
+    /// The multirange type of a built-in range type.
     public static SqlType multirangeOf(SqlType range) {
         for (SqlType multirange : MULTIRANGES) {
             if (elementOf(multirange).sameTypeAs(range)) {
@@ -57,11 +73,11 @@ public final class RangeTypes {
         return List.of(ANYRANGE, ANYMULTIRANGE, ANYCOMPATIBLERANGE, ANYCOMPATIBLEMULTIRANGE);
     }
 
-    private static SqlType range(int oid, String name, int arrayOid, SqlType bounds) {
+    public static SqlType range(int oid, String name, int arrayOid, SqlType bounds) {
         return of(oid, name, TypeKind.RANGE, TypeCategory.RANGE, arrayOid, bounds);
     }
 
-    private static SqlType multirange(int oid, String name, int arrayOid, SqlType range) {
+    public static SqlType multirange(int oid, String name, int arrayOid, SqlType range) {
         return of(oid, name, TypeKind.MULTIRANGE, TypeCategory.RANGE, arrayOid, range);
     }
 

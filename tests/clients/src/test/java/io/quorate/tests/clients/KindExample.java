@@ -61,7 +61,8 @@ final class KindExample {
         } else if (action == 2
                 && kind != CatalogKind.ROLE
                 && kind != CatalogKind.SUBSCRIPTION
-                && kind != CatalogKind.EXTENSION) {
+                && kind != CatalogKind.EXTENSION
+                && kind != CatalogKind.CAST) {
             String owner = random.nextBoolean() ? "ann" : "bob";
             Rows.execute(connection, "ALTER " + object + " OWNER TO " + owner);
             assertThat(describe(connection)).contains("|" + owner);

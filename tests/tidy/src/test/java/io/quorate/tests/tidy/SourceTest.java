@@ -27,7 +27,7 @@ class SourceTest {
                     Path.of("region/src/main/java/io/quorate/region/api"),
                     36,
                     Path.of("sql/catalog/src/main/java/io/quorate/sql/catalog"),
-                    32);
+                    34);
 
     private static final Pattern LEFT_OPEN =
             Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X|HA" + "CK)\\b");

@@ -1,5 +1,6 @@
 package io.quorate.sql.bind.query;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.AggregateCall;
@@ -7,6 +8,7 @@ import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollationBinder;
+import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.resolve.OrderedSets;
 import io.quorate.sql.bind.resolve.Sorting;
 import io.quorate.sql.bind.routine.Inlining;
@@ -40,11 +42,12 @@ import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Binds calls of functions and aggregates.
-final class CallBinder implements Subexpressions {
+final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller {
     private final ExpressionBinder expressions;
     private final Coercer coercer;
 
@@ -112,6 +115,41 @@ final class CallBinder implements Subexpressions {
     }
 
     @Override
+    public Expr call(
+            RoutineDescriptor function,
+            List<Expr> operands,
+            @Nullable Expression site,
+            int position) {
+        Binding binding = expressions.binding();
+        List<Expression> written = new ArrayList<>();
+        for (Expr operand : operands) {
+            written.add(
+                    Objects.requireNonNullElse(
+                            binding.syntaxOf(operand), new Expression.NullLiteral(position)));
+        }
+        Expression.FunctionCall call =
+                Expression.FunctionCall.special(function.name(), written, position);
+        WrittenArguments types =
+                new WrittenArguments(
+                        operands.stream().map(Expr::type).toList(),
+                        List.of(),
+                        function.isVariadic());
+        RoutineCalls.Found found =
+                Check.present(
+                        new RoutineCalls(binding, this, call, expressions.place())
+                                .resolve(List.of(function), false, false, types, operands),
+                        "no built-in function competes");
+        if (site instanceof Expression.Atom) {
+            binding.declare(site, binding.declaredType(call));
+        }
+        Expr.Call plain = (Expr.Call) resolved(call, found.routine(), found.arguments());
+        Expr inlined = Inlining.inlined(function, plain, binding, expressions.place(), this);
+        // Until the optimizer removes it, COALESCE keeps an operator of the body from being taken
+        // for the written one.
+        return inlined == plain ? plain : new Expr.Coalesce(List.of(inlined), plain.type());
+    }
+
+    @Override
     public Expr checked(Expr value, long declared) {
         return new Domains(expressions.binding()).checked(value, declared);
     }
@@ -163,9 +201,8 @@ final class CallBinder implements Subexpressions {
                                         .resolve(
                                                 call.name().last(),
                                                 new WrittenArguments(
-                                                        types,
-                                                        written.names(),
-                                                        written.variadic())),
+                                                        types, written.names(), written.variadic()),
+                                                coercer.rules()),
                         position);
         List<Expr> coerced =
                 routine instanceof ResolvedRoutine.TypeConversion

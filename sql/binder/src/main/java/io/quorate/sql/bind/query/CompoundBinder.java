@@ -12,7 +12,6 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Grouping;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.bind.scope.Place;
-import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.resolve.CommonType;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
@@ -177,11 +176,11 @@ final class CompoundBinder {
             Expression condition = branch.condition();
             int position = condition.position();
             Expr candidate = expressions.bind(condition);
-            ResolvedOperator equality =
-                    operators.resolve("=", value.type(), candidate.type(), position);
-            equalities.add(Callee.of(equality));
+            Callee equality = operators.equality(value, candidate, "CASE", position);
+            equalities.add(equality);
             coercions.add(
-                    OperatorBinder.operandCoercion(value.type(), equality.argumentTypes().get(0)));
+                    OperatorBinder.operandCoercion(
+                            value.type(), equality.argumentTypes().get(0), position));
             candidates.add(
                     coercer.toArgument(candidate, equality.argumentTypes().get(1), position));
         }
@@ -216,9 +215,9 @@ final class CompoundBinder {
         Expr left = expressions.bind(nullIf.left());
         Expr right = expressions.bind(nullIf.right());
         int position = nullIf.position();
-        ResolvedOperator equality = operators.resolve("=", left.type(), right.type(), position);
+        Callee equality = operators.equality(left, right, "NULLIF", position);
         return new Expr.NullIf(
-                Callee.of(equality),
+                equality,
                 coercer.toArgument(left, equality.argumentTypes().get(0), position),
                 coercer.toArgument(right, equality.argumentTypes().get(1), position));
     }

@@ -2,15 +2,17 @@ package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.SubqueryKind;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.PolymorphicDomains;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.OperatorBinder;
+import io.quorate.sql.bind.resolve.OperatorBinder.Operand;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.function.ResolvedFunction;
-import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.ResolvedRoutine;
 import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.resolve.CommonType;
@@ -24,6 +26,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Binds logic and comparisons.
 final class ConditionBinder {
@@ -99,13 +102,11 @@ final class ConditionBinder {
         if (condition.left() instanceof Expression.NullLiteral && !isRecord(right)) {
             return new Expr.IsNull(right, !condition.negated());
         }
-        ResolvedOperator equality =
-                operators.resolve("=", left.type(), right.type(), condition.position());
+        Callee equality = operators.equality(left, right, "IS DISTINCT FROM", condition.position());
         List<Expr> sides =
                 coercer.toArguments(
                         List.of(left, right), equality.argumentTypes(), condition.position());
-        return new Expr.IsDistinct(
-                Callee.of(equality), sides.get(0), sides.get(1), condition.negated());
+        return new Expr.IsDistinct(equality, sides.get(0), sides.get(1), condition.negated());
     }
 
     private Expr isJson(Condition.IsJson condition) {
@@ -231,13 +232,26 @@ final class ConditionBinder {
     }
 
     private Expr lowerBound(Expr operand, Expr low, boolean negated, int position) {
-        return operators.infix(negated ? "<" : ">=", operand, low, position);
+        return compare(negated ? "<" : ">=", operand, low, position);
     }
 
     private Expr inside(Expr operand, Expr fromLow, Expr high, boolean negated, int position) {
         return negated
-                ? new Expr.Or(List.of(fromLow, operators.infix(">", operand, high, position)))
-                : new Expr.And(List.of(fromLow, operators.infix("<=", operand, high, position)));
+                ? new Expr.Or(List.of(fromLow, compare(">", operand, high, position)))
+                : new Expr.And(List.of(fromLow, compare("<=", operand, high, position)));
+    }
+
+    /// One comparison of BETWEEN or IN. A user's operator may return any type.
+    private Expr compare(String symbol, Expr left, Expr right, int position) {
+        Expr comparison = operators.infix(symbol, left, right, position);
+        if (!comparison.type().sameTypeAs(SqlType.BOOL)) {
+            throw Errors.error(
+                    ErrorCode.DATATYPE_MISMATCH,
+                    "operator %s must yield type boolean, not type %s"
+                            .formatted(symbol, comparison.type()),
+                    position);
+        }
+        return comparison;
     }
 
     private Expr inList(Condition.InList list) {
@@ -252,13 +266,17 @@ final class ConditionBinder {
         List<Expr> values = expressions.bindAll(list.values());
         List<SqlType> types = new ArrayList<>(List.of(operand.type()));
         values.forEach(value -> types.add(value.type()));
-        SqlType common = CommonType.selectOrNull(types);
+        SqlType common = CommonType.selectOrNull(types, coercer.rules());
+        if (hasUserOperator(list, operand, values, common)) {
+            binding.repeat(operandSize, values.size() - 1, position);
+            return inByUserOperator(list, operand, values, common);
+        }
         // A single value is compared as by `=`, which does not round it to `real`.
         if (common == null || (values.size() == 1 && common.kind() == TypeKind.FLOAT4)) {
             binding.repeat(operandSize, values.size() - 1, position);
             return inMixedList(operand, values, list.negated(), position);
         }
-        ResolvedOperator equality = operators.resolve("=", common, common, position);
+        Callee equality = operators.builtIn("=", common, common, position);
         List<Expr> children = new ArrayList<>();
         SqlType leftType = equality.argumentTypes().get(0);
         children.add(coercer.toArgument(asNamed(operand, common, position), leftType, position));
@@ -269,13 +287,41 @@ final class ConditionBinder {
                             equality.argumentTypes().get(1),
                             position));
         }
-        Expr bound =
-                inFixedFirst(
-                        new Expr.InList(Callee.of(equality), children, list.negated()), position);
+        Expr bound = inFixedFirst(new Expr.InList(equality, children, list.negated()), position);
         if (!(bound instanceof Expr.InList)) {
             binding.repeat(operandSize, bound.children().size() - 1, position);
         }
         return bound;
+    }
+
+    /// Several values are compared as of their common type, if they have one. NOT IN uses `<>`.
+    private boolean hasUserOperator(
+            Condition.InList list, Expr operand, List<Expr> values, @Nullable SqlType common) {
+        OperatorName name = new OperatorName(list.negated() ? "<>" : "=", list.position());
+        Operand left = operators.operand(operand);
+        if (common != null && values.size() > 1) {
+            return operators.isUserDefined(name, left, Operand.of(common));
+        }
+        return values.stream()
+                .anyMatch(value -> operators.isUserDefined(name, left, operators.operand(value)));
+    }
+
+    /// An [Expr.InList] stands for built-in equality, so this makes one comparison for each value.
+    private Expr inByUserOperator(
+            Condition.InList list, Expr operand, List<Expr> values, @Nullable SqlType common) {
+        int position = list.position();
+        List<Expr> comparisons = new ArrayList<>();
+        for (Expr value : values) {
+            Expr right =
+                    common != null && values.size() > 1
+                            ? coercer.toArgument(value, common, position)
+                            : value;
+            comparisons.add(compare(list.negated() ? "<>" : "=", operand, right, position));
+        }
+        if (comparisons.stream().anyMatch(Exprs::hasSideEffects)) {
+            expressions.binding().literals().refuse();
+        }
+        return list.negated() ? and(comparisons) : or(comparisons);
     }
 
     /// `regclass` and the like are compared as `oid`, which cannot read a name.
@@ -299,8 +345,7 @@ final class ConditionBinder {
         List<Expr> parts = new ArrayList<>();
         parts.add(new Expr.InList(list.equality(), fixed, list.negated()));
         for (Expr value : others) {
-            parts.add(
-                    operators.infix(list.negated() ? "<>" : "=", list.operand(), value, position));
+            parts.add(compare(list.negated() ? "<>" : "=", list.operand(), value, position));
         }
         return list.negated() ? new Expr.And(parts) : new Expr.Or(parts);
     }
@@ -309,7 +354,7 @@ final class ConditionBinder {
     private Expr inMixedList(Expr operand, List<Expr> values, boolean negated, int position) {
         List<Expr> equalities = new ArrayList<>();
         for (Expr value : values) {
-            equalities.add(operators.infix("=", operand, value, position));
+            equalities.add(compare("=", operand, value, position));
         }
         return anyOf(equalities, negated);
     }
@@ -352,7 +397,7 @@ final class ConditionBinder {
             Expression leftSide,
             Query query,
             int position) {
-        operators.checkSchema(operator);
+
         List<Expr> left =
                 leftSide instanceof Compound.Row row
                         ? elements(row)
@@ -364,7 +409,7 @@ final class ConditionBinder {
         }
         return expressions
                 .subqueries(position)
-                .quantified(query, expressions, kind, operator.symbol(), left, position);
+                .quantified(query, expressions, kind, operator, left, position);
     }
 
     /// The type of the elements of an untyped array after ANY or ALL: what the operator takes on its right.
@@ -375,9 +420,9 @@ final class ConditionBinder {
         List<SqlType> taken =
                 operators
                         .resolve(
-                                quantified.operator().symbol(),
-                                left.type(),
-                                SqlType.UNKNOWN,
+                                quantified.operator(),
+                                operators.operand(left),
+                                Operand.of(SqlType.UNKNOWN),
                                 quantified.position())
                         .argumentTypes();
         // A type that borrows another's operator keeps its own input syntax, as `regclass` does
@@ -387,9 +432,15 @@ final class ConditionBinder {
 
     private Expr quantifiedArray(Condition.QuantifiedArray quantified) {
         int position = quantified.position();
-        operators.checkSchema(quantified.operator());
+
         Expr left = expressions.bind(quantified.left());
         Expr array = expressions.bind(quantified.array());
+        DeclaredType declared = expressions.binding().declaredType(quantified.array());
+        long domain =
+                Coercer.isUnknown(array)
+                        ? operators.operand(left).declared().domain()
+                        : PolymorphicDomains.elementOf(
+                                declared.domain(), expressions.binding().context().schema());
         if (Coercer.isUnknown(array)) {
             SqlType element = untypedElement(quantified, left);
             SqlType arrayType = SqlType.arrayOf(element.withTypmod(-1));
@@ -404,20 +455,23 @@ final class ConditionBinder {
                     "op ANY/ALL (array) requires array on right side",
                     position);
         }
-        ResolvedOperator resolved =
-                operators.resolve(quantified.operator().symbol(), left.type(), element, position);
-        Callee callee = Callee.of(resolved);
+        Callee callee =
+                operators.resolve(
+                        quantified.operator(),
+                        operators.operand(left),
+                        new Operand(element, declared.withDomain(domain)),
+                        position);
         if (!callee.resultType().sameTypeAs(SqlType.BOOL)) {
             throw Errors.error(
                     ErrorCode.WRONG_OBJECT_TYPE,
                     "op ANY/ALL (array) requires operator to yield boolean",
                     position);
         }
-        SqlType wanted = SqlType.arrayOf(resolved.argumentTypes().get(1));
+        SqlType wanted = SqlType.arrayOf(callee.argumentTypes().get(1));
         return new Expr.QuantifiedArray(
                 callee,
                 quantified.quantifier() == Condition.Quantifier.ALL,
-                coercer.toArgument(left, resolved.argumentTypes().get(0), position),
+                coercer.toArgument(left, callee.argumentTypes().get(0), position),
                 wanted == null ? array : coercer.toArgument(array, wanted, position));
     }
 
@@ -456,7 +510,7 @@ final class ConditionBinder {
     }
 
     private Expr rows(OperatorName operator, List<Expr> lefts, List<Expr> rights, int position) {
-        operators.checkSchema(operator);
+
         if (lefts.size() != rights.size()) {
             throw Errors.error(
                     ErrorCode.SYNTAX_ERROR,
@@ -469,19 +523,21 @@ final class ConditionBinder {
                     "cannot compare rows of zero length",
                     position);
         }
+        for (int i = 0; i < lefts.size(); i++) {
+            if (operators.isUserDefined(
+                    operator, operators.operand(lefts.get(i)), operators.operand(rights.get(i)))) {
+                throw OperatorBinder.noRowComparison(operator.symbol(), position);
+            }
+        }
         return switch (operator.symbol()) {
-            case "=" -> and(pairs("=", lefts, rights, position));
-            case "<>" -> or(pairs("<>", lefts, rights, position));
+            case "=" -> and(pairs(operator, lefts, rights, position));
+            case "<>" -> or(pairs(operator, lefts, rights, position));
             case "<", "<=", ">", ">=" -> ordered(operator.symbol(), lefts, rights, position);
             default -> {
-                for (Expr pair : pairs(operator.symbol(), lefts, rights, position)) {
+                for (Expr pair : pairs(operator, lefts, rights, position)) {
                     OperatorBinder.requireBoolean(pair.type(), position);
                 }
-                throw Errors.error(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "could not determine interpretation of row comparison operator "
-                                + operator.symbol(),
-                        position);
+                throw OperatorBinder.noRowComparison(operator.symbol(), position);
             }
         };
     }
@@ -494,10 +550,11 @@ final class ConditionBinder {
         return conditions.size() == 1 ? conditions.getFirst() : new Expr.Or(conditions);
     }
 
-    private List<Expr> pairs(String symbol, List<Expr> lefts, List<Expr> rights, int position) {
+    private List<Expr> pairs(
+            OperatorName operator, List<Expr> lefts, List<Expr> rights, int position) {
         List<Expr> pairs = new ArrayList<>();
         for (int i = 0; i < lefts.size(); i++) {
-            pairs.add(operators.infix(symbol, lefts.get(i), rights.get(i), position));
+            pairs.add(operators.infix(operator, lefts.get(i), rights.get(i), position));
         }
         return pairs;
     }
@@ -513,13 +570,13 @@ final class ConditionBinder {
         for (int i = 0; i <= last; i++) {
             Expr left = lefts.get(i);
             Expr right = rights.get(i);
-            ResolvedOperator comparison =
-                    operators.resolve(
+            Callee comparison =
+                    operators.builtIn(
                             i == last ? symbol : strict, left.type(), right.type(), position);
             SqlType leftType = comparison.argumentTypes().get(0);
             SqlType rightType = comparison.argumentTypes().get(1);
-            operatorCallees.add(Callee.of(comparison));
-            equalities.add(Callee.of(operators.resolve("=", leftType, rightType, position)));
+            operatorCallees.add(comparison);
+            equalities.add(operators.builtIn("=", leftType, rightType, position));
             coercedLefts.add(coercer.toArgument(left, leftType, position));
             coercedRights.add(coercer.toArgument(right, rightType, position));
         }

@@ -65,11 +65,12 @@ public final class ExpressionBinder {
         this.scope = scope;
         this.place = place;
         this.windows = windows;
-        this.coercer = new Coercer(binding);
-        this.operators = new OperatorBinder(binding, coercer);
+        this.coercer = new Coercer(binding, place);
+        this.calls = new CallBinder(this, coercer);
+        this.operators = new OperatorBinder(binding, coercer, place, calls);
         this.conditions = new ConditionBinder(this, operators, coercer);
         this.compounds = new CompoundBinder(this, operators, coercer);
-        this.calls = new CallBinder(this, coercer);
+
         this.rows = new RowBinder(this, coercer);
     }
 
@@ -95,6 +96,10 @@ public final class ExpressionBinder {
         return new QueryBinder(binding);
     }
 
+    OperatorBinder operators() {
+        return operators;
+    }
+
     Windows windows() {
         return windows;
     }
@@ -111,21 +116,25 @@ public final class ExpressionBinder {
                 expression instanceof Expression.Atom
                         ? StatementMemory.EXPRESSION_BYTES
                         : 2 * StatementMemory.EXPRESSION_BYTES);
+        Expression outer = operators.enter(expression);
         Expr bound =
                 switch (expression) {
                     case Expression.Atom atom -> atom(atom);
                     case Condition condition -> conditions.bind(condition);
                     case Compound compound -> compounds.bind(compound);
                 };
+        operators.enter(outer);
         binding.record(found -> found.bound(expression, bound));
         Expr finished = CollationBinder.finished(expression, bound, binding);
         if (binding.exposesRowKeys()) {
             finished = RowKeyComparisons.checked(finished, binding);
         }
         finished = binding.literals().array(finished);
-        return Domains.fillsRow(bound)
-                ? new Domains(binding).filled(expression, finished)
-                : finished;
+        if (Domains.fillsRow(bound)) {
+            finished = new Domains(binding).filled(expression, finished);
+        }
+        binding.noteSyntax(finished, expression);
+        return finished;
     }
 
     List<Expr> bindAll(List<Expression> expressions) {
@@ -202,6 +211,13 @@ public final class ExpressionBinder {
                 binding.declare(call, binding.declaredType(routine.call()));
                 yield bound;
             }
+            case BoundSql.UserOperator operator -> {
+                Expr bound = operators.bindStored(operator, this::bind);
+                binding.declare(call, binding.declaredType(operator.use()));
+                yield bound;
+            }
+            case BoundSql.UserCast cast ->
+                    coercer.rules().apply(cast.conversion(), bind(cast.operand()));
             case BoundSql.Value value -> BoundForms.constant(value, binding.context().schema());
             case BoundSql.CompositeRow row -> bind(BoundForms.row(row, binding.context().schema()));
             case BoundSql.OwnRow _ -> rows.wholeRow(scope.tables().getFirst(), call);
@@ -256,12 +272,13 @@ public final class ExpressionBinder {
             List<Expr> operands =
                     binding.literals()
                             .closed(() -> bindAll(List.of(binary.left(), binary.right())));
-            return UntypedMatch.bind(binary, operands.getFirst(), operands.getLast(), binding);
+            return UntypedMatch.bind(
+                    binary, operands.getFirst(), operands.getLast(), binding, operators);
         }
         Expr left = bind(binary.left());
         Expr right = bind(binary.right());
         Expr bound = operators.infix(binary.operator(), left, right, binary.position());
-        SqlOperator operator = ((Expr.Call) bound).callee().operator();
+        SqlOperator operator = bound instanceof Expr.Call call ? call.callee().operator() : null;
         if (operator != null && operator.function().resultType().isPolymorphic()) {
             return bound.withChildren(
                     new Domains(binding)

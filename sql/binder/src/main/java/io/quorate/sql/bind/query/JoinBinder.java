@@ -12,6 +12,7 @@ import io.quorate.sql.bind.resolve.CollatedComparisons;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
+import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
@@ -19,6 +20,7 @@ import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.function.resolve.CommonType;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.stored.RangeEntry;
 import io.quorate.sql.type.SqlType;
@@ -137,7 +139,9 @@ final class JoinBinder {
 
     /// The shared columns come first and once; `*` shows them so.
     private Item using(JoinKind kind, Item left, Item right, List<Name> names) {
-        OperatorBinder operators = new OperatorBinder(binding, coercer);
+        OperatorBinder operators =
+                new ExpressionBinder(binding, Scope.empty(new Closure(), List.of()), Place.JOIN)
+                        .operators();
         Item shifted = FromBinder.shifted(right, left.width());
         List<Expr> conditions = new ArrayList<>();
         List<Scope.Column> merged = new ArrayList<>();
@@ -146,12 +150,19 @@ final class JoinBinder {
         for (Name name : names) {
             Scope.Column one = only(left.columns(), name, "left");
             Scope.Column other = only(shifted.columns(), name, "right");
-            conditions.add(
+            Expr equality =
+                    operators.call(
+                            new OperatorName("=", name.position()),
+                            List.of(one.expr(), other.expr()),
+                            List.of(
+                                    new OperatorBinder.Operand(one.expr().type(), one.declared()),
+                                    new OperatorBinder.Operand(
+                                            other.expr().type(), other.declared())),
+                            name.position());
+            equality =
                     new CollatedComparisons(binding, name.position())
-                            .operator(
-                                    operators.infix("=", one.expr(), other.expr(), name.position()),
-                                    one.declared(),
-                                    other.declared()));
+                            .operator(equality, one.declared(), other.declared());
+            conditions.add(coercer.toBoolean(equality, "JOIN/USING", name.position()));
             merged.add(merged(kind, one, other, name));
             one.use();
             other.use();

@@ -24,10 +24,10 @@ import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.RowLocks;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.resolve.CommonType;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.SortItem;
 import io.quorate.sql.type.CastContext;
@@ -145,7 +145,7 @@ public final class QueryBinder {
             Query query,
             ExpressionBinder around,
             SubqueryKind kind,
-            String symbol,
+            OperatorName operator,
             List<Expr> left,
             int position) {
         Scope scope = around.scope();
@@ -153,16 +153,23 @@ public final class QueryBinder {
         BoundRel bound = bind(query, Scope.empty(closure, scope.commonTables()), true);
         requireWidth(bound.columns().size(), left.size(), position);
         declare(query, bound.columns());
-        OperatorBinder operators = new OperatorBinder(binding, coercer);
+        OperatorBinder operators = around.operators();
         List<Callee> comparisons = new ArrayList<>();
         List<Expr> operands = new ArrayList<>();
         List<SqlType> columnTypes = new ArrayList<>();
         for (int i = 0; i < left.size(); i++) {
-            SqlType type = bound.columns().get(i).type();
-            ResolvedOperator resolved =
-                    operators.resolve(symbol, left.get(i).type(), type, position);
+            OutputColumn column = bound.columns().get(i);
+            Callee resolved =
+                    operators.resolve(
+                            operator,
+                            operators.operand(left.get(i)),
+                            new OperatorBinder.Operand(column.type(), column.declared()),
+                            position);
+            if (left.size() > 1 && resolved.operator() == null) {
+                throw OperatorBinder.noRowComparison(operator.symbol(), position);
+            }
             OperatorBinder.requireBoolean(resolved.resultType(), position);
-            comparisons.add(Callee.of(resolved));
+            comparisons.add(resolved);
             operands.add(
                     coercer.toArgument(left.get(i), resolved.argumentTypes().get(0), position));
             columnTypes.add(resolved.argumentTypes().get(1));

@@ -32,7 +32,7 @@ public final class TableExpressions {
 
     public TableExpressions(Binding binding) {
         this.binding = binding;
-        this.coercer = new Coercer(binding);
+        this.coercer = new Coercer(binding, Place.DEFAULT);
     }
 
     /// The default of a column; NULL where it has none, and where it is computed later.

@@ -6,6 +6,8 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.function.resolve.CommonType;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
@@ -23,8 +25,20 @@ import org.jspecify.annotations.Nullable;
 public final class Coercer {
     private final Binding binding;
 
+    private final UserCasts casts;
+
+    /// For a place that is not part of a table's definition.
     public Coercer(Binding binding) {
+        this(binding, Place.SELECT);
+    }
+
+    public Coercer(Binding binding, Place place) {
         this.binding = binding;
+        casts = new UserCasts(binding, place);
+    }
+
+    public UserCasts rules() {
+        return casts;
     }
 
     public static boolean isUnknown(Expr expr) {
@@ -95,6 +109,12 @@ public final class Coercer {
         if (expr instanceof Expr.Parameter parameter && isWidening(source, type)) {
             return new Expr.Parameter(parameter.index(), type);
         }
+        CastDescriptor own = casts.find(source, type);
+        if (own != null) {
+            return own.appliesIn(context)
+                    ? casts.apply(own, expr, type, context == CastContext.EXPLICIT, position)
+                    : null;
+        }
         Coercion coercion = Errors.at(position, () -> Casts.find(source, type, context));
         if (coercion == null) {
             return null;
@@ -163,7 +183,7 @@ public final class Coercer {
     ///
     /// @param place as the message names it, such as `WHERE`
     public Expr toBoolean(Expr expr, String place, int position) {
-        Expr coerced = toOrNull(expr, SqlType.BOOL, CastContext.IMPLICIT, position);
+        Expr coerced = toOrNull(expr, SqlType.BOOL, CastContext.ASSIGNMENT, position);
         if (coerced == null) {
             throw Errors.error(
                     ErrorCode.DATATYPE_MISMATCH,
@@ -247,14 +267,14 @@ public final class Coercer {
         SqlType common = commonTypeOrNull(types);
         return common != null
                 ? common
-                : Errors.at(position, () -> CommonType.select(types, context));
+                : Errors.at(position, () -> CommonType.select(types, context, casts));
     }
 
     public @Nullable SqlType commonTypeOrNull(List<SqlType> types) {
-        SqlType common = CommonType.selectOrNull(types);
+        SqlType common = CommonType.selectOrNull(types, casts);
         return common != null
                 ? common
-                : CommonType.selectOrNull(types.stream().map(this::withoutRowType).toList());
+                : CommonType.selectOrNull(types.stream().map(this::withoutRowType).toList(), casts);
     }
 
     /// Resolves a function or operator. If none takes the arguments, tables' rows count as anonymous records,

@@ -1,89 +1,258 @@
 package io.quorate.sql.bind.resolve;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.OperatorDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.function.ResolvedOperator;
+import io.quorate.sql.function.resolve.Operators;
+import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.stored.BoundForms;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.cast.Casts;
+import io.quorate.sql.type.collation.Derivation;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Finds operators and brings their operands to the types they want.
+///
+/// A user's operator becomes a [Callee] without an operator: a plain function, whose symbol means nothing to the optimizer.
 public final class OperatorBinder {
     private final Binding binding;
     private final Coercer coercer;
+    private final Place place;
 
-    public OperatorBinder(Binding binding, Coercer coercer) {
-        this.binding = binding;
-        this.coercer = coercer;
+    /// Null if only built-in operators are wanted.
+    private final @Nullable RoutineCaller routines;
+
+    /// The expression whose operators are being resolved; null for JOIN … USING.
+    private @Nullable Expression site;
+
+    /// The innermost use of a user's operator in the stored definition that is being bound.
+    private BoundSql.@Nullable UserOperator stored;
+
+    /// Binds the call of an operator's function as any call of a user's routine.
+    public interface RoutineCaller {
+        Expr call(
+                RoutineDescriptor function,
+                List<Expr> operands,
+                @Nullable Expression site,
+                int position);
     }
 
-    public Expr infix(OperatorName name, Expr left, Expr right, int position) {
-        checkSchema(name);
-        return infix(name.symbol(), left, right, position);
+    /// The type of an operand, with its domain and collation.
+    public record Operand(SqlType type, DeclaredType declared) {
+        public static Operand of(SqlType type) {
+            return new Operand(type, DeclaredType.PLAIN);
+        }
+    }
+
+    /// For comparisons that the binder adds by itself, which never use users' operators.
+    public OperatorBinder(Binding binding, Coercer coercer) {
+        this(binding, coercer, Place.SELECT, null);
+    }
+
+    public OperatorBinder(
+            Binding binding, Coercer coercer, Place place, @Nullable RoutineCaller routines) {
+        this.binding = binding;
+        this.coercer = coercer;
+        this.place = place;
+        this.routines = routines;
+    }
+
+    /// Sets the expression that is being bound, and returns the previous one.
+    public @Nullable Expression enter(@Nullable Expression expression) {
+        Expression outer = site;
+        site = expression;
+        return outer;
+    }
+
+    /// Binds an expression with the operator that was stored for it.
+    public Expr bindStored(BoundSql.UserOperator operator, Function<Expression, Expr> binder) {
+        BoundSql.UserOperator outer = stored;
+        stored = operator;
+        try {
+            return binder.apply(operator.use());
+        } finally {
+            stored = outer;
+        }
     }
 
     public Expr infix(String symbol, Expr left, Expr right, int position) {
-        ResolvedOperator resolved = resolve(symbol, left.type(), right.type(), position);
-        return new Expr.Call(
-                Callee.of(resolved),
-                coercer.toArguments(List.of(left, right), resolved.argumentTypes(), position));
+        return infix(new OperatorName(symbol, position), left, right, position);
     }
 
-    public Expr prefix(OperatorName name, Expr operand, int position) {
-        checkSchema(name);
-        ResolvedOperator resolved =
-                Errors.at(
+    public Expr infix(OperatorName name, Expr left, Expr right, int position) {
+        return call(name, List.of(left, right), List.of(operand(left), operand(right)), position);
+    }
+
+    public Expr prefix(OperatorName name, Expr value, int position) {
+        return call(name, List.of(value), List.of(operand(value)), position);
+    }
+
+    public Expr call(OperatorName name, List<Expr> values, List<Operand> operands, int position) {
+        OperatorDescriptor own = use(name, operands, position);
+        RoutineDescriptor function =
+                own == null ? null : binding.context().schema().routine(own.function());
+        if (function != null && routines != null) {
+            return routines.call(function, values, site, position);
+        }
+        Callee callee = own == null ? builtIn(name, operands, position) : callee(own, operands);
+        return new Expr.Call(callee, coercer.toArguments(values, callee.argumentTypes(), position));
+    }
+
+    /// Resolves the operator of an expression that calls it by itself, such as ANY.
+    public Callee resolve(OperatorName name, Operand left, Operand right, int position) {
+        List<Operand> operands = List.of(left, right);
+        OperatorDescriptor own = use(name, operands, position);
+        return own == null ? builtIn(name, operands, position) : callee(own, operands);
+    }
+
+    /// Resolves the `=` of a construct such as NULLIF.
+    public Callee equality(Expr left, Expr right, String construct, int position) {
+        Callee equality =
+                resolve(new OperatorName("=", position), operand(left), operand(right), position);
+        if (!equality.resultType().sameTypeAs(SqlType.BOOL)) {
+            throw Errors.error(
+                    ErrorCode.DATATYPE_MISMATCH,
+                    construct + " requires = operator to yield boolean",
+                    position);
+        }
+        return equality;
+    }
+
+    public Operand operand(Expr value) {
+        Expression written = binding.syntaxOf(value);
+        return new Operand(
+                value.type(), written == null ? DeclaredType.PLAIN : binding.declaredType(written));
+    }
+
+    /// Whether the operands select a user's operator.
+    public boolean isUserDefined(OperatorName name, Operand left, Operand right) {
+        return find(name, List.of(left, right), name.position()) != null;
+    }
+
+    private @Nullable OperatorDescriptor find(
+            OperatorName name, List<Operand> operands, int position) {
+        if (stored != null && stored.use() == site) {
+            return BoundForms.operator(stored, binding.context().schema());
+        }
+        return routines == null || !binding.findsRoutinesAt(place)
+                ? null
+                : Errors.at(
                         position,
-                        () ->
-                                binding.functions()
-                                        .operators()
-                                        .resolve(
-                                                name.symbol(), null, operand.type(), this::exists));
-        return new Expr.Call(
-                Callee.of(resolved),
-                coercer.toArguments(List.of(operand), resolved.argumentTypes(), position));
+                        () -> new UserOperators(binding, coercer.rules()).choose(name, operands));
     }
 
-    public ResolvedOperator resolve(String symbol, SqlType left, SqlType right, int position) {
-        return coercer.resolved(
-                List.of(left, right),
-                types ->
-                        binding.functions()
-                                .operators()
-                                .resolve(symbol, types.get(0), types.get(1), this::exists),
+    /// Finds a user's operator, and notes that the statement uses it.
+    private @Nullable OperatorDescriptor use(
+            OperatorName name, List<Operand> operands, int position) {
+        OperatorDescriptor own = find(name, operands, position);
+        binding.record(found -> found.operator(site, own == null ? 0 : own.oid()));
+        if (own != null
+                && binding.resolution() != null
+                && binding.functions().operators().exact(own.name(), own.operandTypes()) != null) {
+            binding.record(found -> found.hasBuiltInTwin(own.oid()));
+        }
+        if (own != null && own.isShell()) {
+            throw Errors.error(
+                    ErrorCode.UNDEFINED_FUNCTION,
+                    "operator is only a shell: "
+                            + UserOperators.describe(
+                                    name.text(), own.operandTypes(), binding.context()),
+                    position);
+        }
+        if (own != null && binding.findsRoutinesAt(place)) {
+            binding.looksUpIn(own.schema());
+        }
+        return own;
+    }
+
+    private Callee callee(OperatorDescriptor operator, List<Operand> operands) {
+        Derivation collation =
+                operands.getFirst()
+                        .declared()
+                        .collation()
+                        .and(operands.getLast().declared().collation());
+        return UserFunctions.callee(
+                operator.function(), typesOf(operands), collation.result(), binding, place);
+    }
+
+    public Callee builtIn(String symbol, SqlType left, SqlType right, int position) {
+        return builtIn(
+                new OperatorName(symbol, position),
+                List.of(Operand.of(left), Operand.of(right)),
                 position);
+    }
+
+    private Callee builtIn(OperatorName name, List<Operand> operands, int position) {
+        if (!name.schema().isEmpty()) {
+            requireBuiltInSchema(name, operands, position);
+        }
+        Operators all = binding.functions().operators();
+        return Callee.of(
+                coercer.<ResolvedOperator>resolved(
+                        typesOf(operands),
+                        types ->
+                                all.resolve(
+                                        name.symbol(),
+                                        types.size() == 1 ? null : types.getFirst(),
+                                        types.getLast(),
+                                        this::exists,
+                                        coercer.rules()),
+                        position));
+    }
+
+    private static List<SqlType> typesOf(List<Operand> operands) {
+        SqlType right = operands.getLast().type();
+        return operands.size() == 1 ? List.of(right) : List.of(operands.getFirst().type(), right);
     }
 
     private boolean exists(int operator) {
         return AvailableExtension.provides(operator, binding.context().schema());
     }
 
-    /// The way from a type to what an operator wants; null where there is nothing to do.
-    public static @Nullable Coercion operandCoercion(SqlType source, SqlType wanted) {
+    private void requireBuiltInSchema(OperatorName name, List<Operand> operands, int position) {
+        Schema schema = binding.context().schema();
+        String namespace = String.join(".", name.schema());
+        if (!namespace.equals(Schema.PG_CATALOG)
+                && BoundForms.extensionOf(name, schema) == null
+                && !AvailableExtension.hasOperators(namespace, schema)) {
+            throw schema.hasNamespace(namespace)
+                    ? Operators.noChoice(name.text(), typesOf(operands), false)
+                            .withPosition(position)
+                    : Errors.error(
+                            ErrorCode.INVALID_SCHEMA_NAME,
+                            "schema \"" + namespace + "\" does not exist",
+                            position);
+        }
+    }
+
+    /// The way from the operand of a CASE to what an operator wants; null where there is nothing to do.
+    public static @Nullable Coercion operandCoercion(SqlType source, SqlType wanted, int position) {
         if (source.sameTypeAs(wanted)) {
             return null;
         }
         Coercion coercion = Casts.find(source, wanted, CastContext.IMPLICIT);
-        return coercion == null || coercion.isIdentity() ? null : coercion;
-    }
-
-    public void checkSchema(OperatorName name) {
-        String namespace = String.join(".", name.schema());
-        if (!name.schema().isEmpty()
-                && !namespace.equals("pg_catalog")
-                && BoundForms.extensionOf(name, binding.context().schema()) == null
-                && !AvailableExtension.hasOperators(namespace, binding.context().schema())) {
-            throw Errors.unsupported("an operator of schema " + namespace, name.position());
+        if (coercion == null) {
+            throw Errors.unsupported(
+                            "an implicit user-defined cast of the operand of CASE", position)
+                    .withHint("Cast the operand explicitly.");
         }
+        return coercion.isIdentity() ? null : coercion;
     }
 
     public static void requireBoolean(SqlType result, int position) {
@@ -93,5 +262,15 @@ public final class OperatorBinder {
                     "row comparison operator must yield type boolean, not type " + result.format(),
                     position);
         }
+    }
+
+    /// The error for an operator that cannot compare rows, because it is in no B-tree operator family.
+    public static QuorateException noRowComparison(String symbol, int position) {
+        return Errors.error(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "could not determine interpretation of row comparison operator " + symbol,
+                        position)
+                .withHint(
+                        "Row comparison operators must be associated with btree operator families.");
     }
 }

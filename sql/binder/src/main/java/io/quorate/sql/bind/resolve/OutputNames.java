@@ -41,6 +41,12 @@ public final class OutputNames {
             case Expression.Star star ->
                     star.qualifier().isEmpty() ? null : strong(star.qualifier().getLast());
             case Expression.Indirection indirection -> indirection(indirection);
+            case Expression.FunctionCall call
+                    when BoundSql.read(call) instanceof BoundSql.UserOperator operator ->
+                    figure(operator.use());
+            case Expression.FunctionCall call
+                    when BoundSql.read(call) instanceof BoundSql.UserCast cast ->
+                    figure(cast.operand());
             case Expression.FunctionCall call ->
                     strong(
                             (BoundSql.read(call) instanceof BoundSql.RoutineCall bound

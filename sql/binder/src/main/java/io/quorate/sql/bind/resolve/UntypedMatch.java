@@ -32,21 +32,26 @@ public final class UntypedMatch {
     }
 
     public static Expr bind(
-            Expression.BinaryOperator written, Expr left, Expr right, Binding binding) {
+            Expression.BinaryOperator written,
+            Expr left,
+            Expr right,
+            Binding binding,
+            OperatorBinder operators) {
         Coercer coercer = new Coercer(binding);
         boolean isPathMatch =
                 Coercer.isUnknown(left)
                         && Coercer.isUnknown(right)
                         && mayBeDocument(left)
-                        && mayBePath(right);
-        return new OperatorBinder(binding, coercer)
-                .infix(
-                        written.operator(),
-                        isPathMatch
-                                ? coercer.toArgument(left, SqlType.JSONB, written.position())
-                                : left,
-                        right,
-                        written.position());
+                        && mayBePath(right)
+                        && !operators.isUserDefined(
+                                written.operator(),
+                                operators.operand(left),
+                                operators.operand(right));
+        return operators.infix(
+                written.operator(),
+                isPathMatch ? coercer.toArgument(left, SqlType.JSONB, written.position()) : left,
+                right,
+                written.position());
     }
 
     private static boolean mayBeDocument(Expr operand) {

@@ -12,6 +12,7 @@ import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollationBinder;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.ParentRows;
+import io.quorate.sql.bind.resolve.UserFunctions;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
@@ -25,13 +26,9 @@ import io.quorate.sql.catalog.RoutineDescriptor.Kind;
 import io.quorate.sql.catalog.RoutineDescriptor.Parameter;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.Parameters;
-import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedRoutine;
-import io.quorate.sql.function.RoutineImplementation;
 import io.quorate.sql.function.Signature;
-import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.resolve.Overloads;
 import io.quorate.sql.function.resolve.Overloads.Overload;
@@ -71,7 +68,7 @@ public final class RoutineCalls {
         this.call = call;
         this.place = place;
         schema = binding.context().schema();
-        coercer = new Coercer(binding);
+        coercer = new Coercer(binding, place);
     }
 
     /// The routines that the call may mean.
@@ -81,11 +78,7 @@ public final class RoutineCalls {
             Expression.FunctionCall call, long oid, Binding binding, Place place) {
         Schema schema = binding.context().schema();
         if (oid != 0) {
-            RoutineDescriptor routine = schema.routine(oid);
-            if (routine == null) {
-                throw RoutineLookup.dropped(oid);
-            }
-            return List.of(routine);
+            return List.of(UserFunctions.require(oid, binding));
         }
         List<String> qualifier = call.name().qualifier();
         if (!binding.findsRoutinesAt(place)) {
@@ -120,9 +113,7 @@ public final class RoutineCalls {
         requireKind(routine, written);
         List<Long> domains = DomainArguments.of(match, written(routine), written, schema).domains();
         binding.record(found -> found.routine(call, routine, domains));
-        if (!place.isDefinition() || place == Place.DEFAULT) {
-            // Plans bind the other definitions of their tables whether or not they evaluate them.
-            // The call checks then.
+        if (place.checksCallsWhenBound()) {
             binding.calls(routine, isNamed);
         }
         return Errors.at(
@@ -163,7 +154,8 @@ public final class RoutineCalls {
                 new WrittenArguments(types, written.names(), written.variadic()),
                 overloads,
                 mayBeBuiltIn ? binding.functions() : null,
-                builtInRank(path));
+                builtInRank(path),
+                coercer.rules());
     }
 
     /// The functions of an extension have the place of its schema, or the last if that is not on the path.
@@ -284,7 +276,8 @@ public final class RoutineCalls {
         List<Expr> arranged =
                 match.isExpanded() ? given : withDefaults(parameters, match, written, given);
         UnaryOperator<SqlType> actual =
-                Overloads.actualTypes(declared, arranged.stream().map(Expr::type).toList());
+                Overloads.actualTypes(
+                        declared, arranged.stream().map(Expr::type).toList(), coercer.rules());
         PolymorphicDomains polymorphic = polymorphicDomains(routine, match, written);
         List<Expr> values = new ArrayList<>();
         for (int i = 0; i < arranged.size(); i++) {
@@ -351,7 +344,7 @@ public final class RoutineCalls {
                 routine,
                 routine.body() instanceof RoutineDescriptor.Aggregation steps
                         ? UserAggregate.resolved(routine, steps, signature, actual, binding)
-                        : function(routine, signature),
+                        : UserFunctions.resolve(routine.oid(), signature, binding),
                 arguments);
     }
 
@@ -447,39 +440,13 @@ public final class RoutineCalls {
         return all;
     }
 
-    static ResolvedFunction function(RoutineDescriptor routine, Signature signature) {
-        boolean isStrict = routine.attributes().isStrict();
-        Implementation implementation =
-                new RoutineImplementation(
-                        (int) routine.oid(), signature, isStrict, routine.attributes().cost());
-        SqlFunction function =
-                new SqlFunction(
-                        (int) routine.oid(),
-                        qualifiedName(routine),
-                        signature.argumentTypes(),
-                        false,
-                        signature.resultType(),
-                        isStrict,
-                        routine.attributes().volatility(),
-                        routine.returnsSet(),
-                        Parameters.NONE,
-                        _ -> implementation);
-        return new ResolvedFunction(
-                function, signature.argumentTypes(), signature.resultType(), implementation);
-    }
-
-    /// The planner and the executor know some built-in routines by their names.
-    static String qualifiedName(RoutineDescriptor routine) {
-        return routine.schema() + "." + routine.name();
-    }
-
     /// The call of a routine that returns `record`, told which fields a column definition list expects.
     public static Expr returning(Expr.Call call, List<SqlType.Field> fields, Schema schema) {
         RoutineDescriptor routine =
                 Check.present(schema.routine(call.callee().oid()), "it was just resolved");
         return new Expr.Call(
                 Callee.of(
-                        function(
+                        UserFunctions.of(
                                 routine,
                                 new Signature(
                                         call.callee().argumentTypes(),

@@ -3,10 +3,13 @@ package io.quorate.sql.bind.routine;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.resolve.TypeBinder;
+import io.quorate.sql.bind.resolve.UserCasts;
+import io.quorate.sql.bind.resolve.UserOperators;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DeclaredDomains;
+import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor.Kind;
@@ -18,9 +21,11 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlFunction;
+import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.function.resolve.Overloads;
+import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.TypeName;
@@ -46,11 +51,6 @@ public final class RoutineLookup {
         this.functions = functions;
         this.context = context;
         schema = context.schema();
-    }
-
-    public static QuorateException dropped(long oid) {
-        return new QuorateException(
-                ErrorCode.UNDEFINED_FUNCTION, "function with OID " + oid + " does not exist");
     }
 
     /// The oid for a [RoutineDescriptor], disregarding SETOF and modifiers. Throws UNDEFINED_OBJECT.
@@ -244,6 +244,30 @@ public final class RoutineLookup {
                 : List.of();
     }
 
+    /// The oid of the built-in or user's operator with exactly these operand types; 0 if there is none.
+    public long operator(OperatorName name, List<Long> types) {
+        String namespace = name.schema().isEmpty() ? null : name.schema().getLast();
+        List<String> path = context.searchPath();
+        OperatorDescriptor own = schema.findOperator(namespace, name.symbol(), types, path);
+        if (own != null
+                && (namespace != null
+                        || path.indexOf(own.schema()) < path.indexOf(Schema.PG_CATALOG))) {
+            return own.oid();
+        }
+        SqlOperator builtIn = functions.operators().exact(name.symbol(), types);
+        if (builtIn != null && UserOperators.isBuiltInFound(builtIn.oid(), namespace, schema)) {
+            return builtIn.oid();
+        }
+        return own == null ? 0 : own.oid();
+    }
+
+    /// The error for an [#operator] that does not exist.
+    public QuorateException missingOperator(OperatorName name, List<Long> types) {
+        return new QuorateException(
+                ErrorCode.UNDEFINED_FUNCTION,
+                "operator does not exist: " + UserOperators.describe(name.text(), types, context));
+    }
+
     /// A function that an aggregate calls.
     public record Step(long oid, SqlType resultType, boolean isStrict) {}
 
@@ -303,11 +327,10 @@ public final class RoutineLookup {
                                                         arguments.get(i), declared.get(i))));
     }
 
-    private static SqlType resultOf(
-            SqlType result, List<SqlType> declared, List<SqlType> arguments) {
+    private SqlType resultOf(SqlType result, List<SqlType> declared, List<SqlType> arguments) {
         return arguments.stream().anyMatch(SqlType::isPolymorphic)
                 ? result
-                : Overloads.actualTypes(declared, arguments).apply(result);
+                : Overloads.actualTypes(declared, arguments, UserCasts.none(schema)).apply(result);
     }
 
     /// As `f(integer, text)`.

@@ -1,8 +1,8 @@
 package io.quorate.sql.bind.routine;
 
 import io.quorate.common.check.Check;
-import io.quorate.sql.bind.resolve.CollatedCalls;
 import io.quorate.sql.bind.resolve.Derivations;
+import io.quorate.sql.bind.resolve.UserFunctions;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
@@ -12,7 +12,6 @@ import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.Signature;
-import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.encoding.TypeText;
@@ -65,13 +64,13 @@ final class UserAggregate implements Accumulator {
         List<SqlType> ofFinal = aggregation.hasFinalExtra() ? all : List.of(stateType);
         Steps steps =
                 new Steps(
-                        function(
+                        UserFunctions.resolve(
                                 aggregation.transitionFunction(),
                                 new Signature(all, stateType, signature.collation()),
                                 binding),
                         aggregation.finalFunction() == 0
                                 ? null
-                                : function(
+                                : UserFunctions.resolve(
                                         aggregation.finalFunction(),
                                         new Signature(
                                                 ofFinal,
@@ -86,7 +85,7 @@ final class UserAggregate implements Accumulator {
         AggregateFunction function =
                 new AggregateFunction(
                         (int) routine.oid(),
-                        RoutineCalls.qualifiedName(routine)
+                        UserFunctions.qualifiedName(routine)
                                 + (Objects.equals(
                                                 locale, binding.context().schema().defaultLocale())
                                         ? ""
@@ -97,22 +96,6 @@ final class UserAggregate implements Accumulator {
                         -1,
                         (_, context) -> new UserAggregate(steps, context));
         return new ResolvedAggregate(function, signature.argumentTypes(), signature.resultType());
-    }
-
-    private static ResolvedFunction function(long oid, Signature signature, Binding binding) {
-        if (binding.functions().byOid((int) oid) instanceof SqlFunction builtIn) {
-
-            return new ResolvedFunction(
-                    builtIn,
-                    signature.argumentTypes(),
-                    signature.resultType(),
-                    new CollatedCalls(binding).step(builtIn, signature));
-        }
-        RoutineDescriptor routine = binding.context().schema().routine(oid);
-        if (routine == null) {
-            throw RoutineLookup.dropped(oid);
-        }
-        return RoutineCalls.function(routine, signature);
     }
 
     @Override

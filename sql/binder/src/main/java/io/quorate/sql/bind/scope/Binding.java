@@ -54,6 +54,7 @@ public final class Binding {
     private final Map<Node, DeclaredType> declared = new IdentityHashMap<>();
     private final Map<Expression, Scope.Column> starColumns = new IdentityHashMap<>();
     private @Nullable Set<Expr> rowKeys;
+    private @Nullable Map<Expr, Expression> syntax;
     private List<StoredQuery.Source> sources = List.of();
     private @Nullable Resolution resolution;
     private int commonTables;
@@ -63,6 +64,7 @@ public final class Binding {
 
     private boolean hasCollations;
     private boolean readsOlderText;
+    private boolean findsOnlyBuiltIns;
     private boolean bindsNewDefinition;
     private boolean readsBoundBody;
 
@@ -285,10 +287,16 @@ public final class Binding {
         }
     }
 
-    /// Whether a name at this place may mean a user's routine. Stored definitions call those by oid, so that a later
-    /// routine cannot take over their calls of built-in ones.
+    /// Hides users' routines, operators and casts from the statement, unless it has their oids.
+    public void findOnlyBuiltIns() {
+        findsOnlyBuiltIns = true;
+    }
+
+    /// Whether users' routines, operators and casts are candidates at this place. Stored definitions have their oids, so
+    /// that a later one cannot take the place of a built-in one.
     public boolean findsRoutinesAt(Place place) {
-        return !readsStoredQuery()
+        return !findsOnlyBuiltIns
+                && !readsStoredQuery()
                 && (bindsNewDefinition || !place.isDefinition() || place == Place.TRANSFORM);
     }
 
@@ -313,6 +321,26 @@ public final class Binding {
     /// @param isNamed whether it was found by its name
     public void calls(RoutineDescriptor routine, boolean isNamed) {
         privileges.call(routine, isNamed);
+    }
+
+    /// Requires USAGE of a schema.
+    public void looksUpIn(String namespace) {
+        privileges.lookUpIn(namespace);
+    }
+
+    /// Notes the syntax that a value was bound from. Only users' operators and casts ask for it.
+    public void noteSyntax(Expr value, Expression written) {
+        if (context.schema().hasOperatorsOrCasts()) {
+            if (syntax == null) {
+                syntax = new IdentityHashMap<>();
+            }
+            syntax.put(value, written);
+        }
+    }
+
+    /// The outermost node so far that was bound to this very object; null if the binder made it.
+    public @Nullable Expression syntaxOf(Expr value) {
+        return syntax == null ? null : syntax.get(value);
     }
 
     public void recordIn(@Nullable Resolution target) {

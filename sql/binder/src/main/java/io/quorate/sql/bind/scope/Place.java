@@ -57,6 +57,12 @@ public record Place(String name, boolean aggregates, boolean sets, boolean windo
                 || this == TRANSFORM;
     }
 
+    /// Whether a statement needs EXECUTE on the routines that are called here. Plans bind the other definitions of their
+    /// tables whether or not they evaluate them, so there the call checks.
+    public boolean checksCallsWhenBound() {
+        return !isDefinition() || this == DEFAULT;
+    }
+
     void requireAggregates(int position) {
         if (!aggregates) {
             throw Errors.error(

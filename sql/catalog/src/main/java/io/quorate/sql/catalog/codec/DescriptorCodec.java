@@ -29,6 +29,7 @@ import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.Types;
@@ -102,6 +103,8 @@ public final class DescriptorCodec {
     private static final int IS_ARRAY = 1;
 
     private static final int IS_COMPOSITE = 2;
+    private static final int IS_RANGE = 4;
+    private static final int IS_MULTIRANGE = 8;
 
     /// The first oid of users' objects.
     private static final int USER_OIDS = 16_384;
@@ -576,19 +579,25 @@ public final class DescriptorCodec {
 
     /// A user's type tells its name and that of its arrays, and a composite one its fields, so that it can be
     /// read without the other descriptors.
-    static void writeType(SqlType type, ByteWriter out) {
+    public static void writeType(SqlType type, ByteWriter out) {
         out.putInt(type.oid());
         out.putInt(type.typmod());
         if (type.oid() >= USER_OIDS) {
-            SqlType element = type.element();
+            SqlType element = type.isArray() ? type.element() : null;
             SqlType itself = element == null ? type : element;
             boolean isComposite = itself.kind() == TypeKind.RECORD;
-            out.putByte((element != null ? IS_ARRAY : 0) | (isComposite ? IS_COMPOSITE : 0));
+            out.putByte(
+                    (element != null ? IS_ARRAY : 0)
+                            | (isComposite ? IS_COMPOSITE : 0)
+                            | (itself.kind() == TypeKind.RANGE ? IS_RANGE : 0)
+                            | (itself.kind() == TypeKind.MULTIRANGE ? IS_MULTIRANGE : 0));
             out.putInt(itself.oid());
             out.putString(itself.name());
             out.putInt(itself.arrayOid());
             if (isComposite) {
                 writeList(itself.fields(), out, DescriptorCodec::writeField);
+            } else if (RangeTypes.isRangeOrMultirange(itself)) {
+                writeType(RangeTypes.elementOf(itself), out);
             }
         }
     }
@@ -603,7 +612,7 @@ public final class DescriptorCodec {
         return new SqlType.Field(in.getVarInt(), in.getString(), readType(in));
     }
 
-    static SqlType readType(ByteReader in) {
+    public static SqlType readType(ByteReader in) {
         int oid = in.getInt();
         int typmod = in.getInt();
         if (oid >= USER_OIDS) {
@@ -612,13 +621,19 @@ public final class DescriptorCodec {
             String name = in.getString();
             int arrayOid = in.getInt();
             SqlType itself =
-                    (kind & IS_COMPOSITE) == 0
-                            ? SqlType.enumOf(ownOid, name, arrayOid)
-                            : SqlType.compositeOf(
-                                    ownOid,
-                                    name,
-                                    arrayOid,
-                                    readList(in, DescriptorCodec::readField));
+                    switch (kind & ~IS_ARRAY) {
+                        case 0 -> SqlType.enumOf(ownOid, name, arrayOid);
+                        case IS_COMPOSITE ->
+                                SqlType.compositeOf(
+                                        ownOid,
+                                        name,
+                                        arrayOid,
+                                        readList(in, DescriptorCodec::readField));
+                        case IS_RANGE -> RangeTypes.range(ownOid, name, arrayOid, readType(in));
+                        case IS_MULTIRANGE ->
+                                RangeTypes.multirange(ownOid, name, arrayOid, readType(in));
+                        default -> throw new CorruptBytes("a type of kind " + kind);
+                    };
             return (kind & IS_ARRAY) != 0
                     ? Check.present(SqlType.arrayOf(itself), "a user's type has arrays")
                     : itself;

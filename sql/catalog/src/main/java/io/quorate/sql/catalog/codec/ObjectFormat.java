@@ -4,9 +4,11 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
+import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.Subscription;
 import java.util.List;
 import java.util.function.Function;
@@ -45,6 +47,8 @@ public record ObjectFormat<T extends CatalogObject>(
                             DescriptorCodec::readTable,
                             DescriptorCodec::write),
                     derived(CatalogKind.ROUTINE, "mu", RoutineCodec.ROUTINE),
+                    derived(CatalogKind.CAST, "mzc", Codecs.of(CastDescriptor.class)),
+                    derived(CatalogKind.OPERATOR, "mzo", Codecs.of(OperatorDescriptor.class)),
                     new ObjectFormat<>(
                             CatalogKind.VIEW,
                             "mw",

@@ -40,8 +40,13 @@ final class RoutineCodec {
             Codecs.tagged(Body.class)
                     .with(1, Source.class)
                     .with(2, Standard.class, body -> !body.isBound(), standard(false, TEXT))
-                    .with(3, Aggregation.class)
-                    .with(4, Standard.class, standard(true, PartCodecs.QUERY));
+                    .with(
+                            3,
+                            Aggregation.class,
+                            body -> body.sortOperator() == 0,
+                            Codecs.record(Aggregation.class).without("sortOperator", 0L))
+                    .with(4, Standard.class, standard(true, PartCodecs.QUERY))
+                    .with(5, Aggregation.class);
 
     static final Codec<RoutineDescriptor> ROUTINE =
             Codecs.record(RoutineDescriptor.class)

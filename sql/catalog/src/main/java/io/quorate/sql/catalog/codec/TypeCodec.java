@@ -23,6 +23,8 @@ public final class TypeCodec {
     private static final int COMPOSITE = 3;
     private static final int NESTED_DOMAIN = 4;
     private static final int COMPOSITE_OF_DOMAINS = 5;
+    private static final int RANGE = 6;
+    private static final int MULTIRANGE = 7;
 
     private static final Codec<List<Label>> LABELS = Codecs.list(Label.class);
     private static final Codec<List<FieldDomain>> FIELD_DOMAINS = Codecs.list(FieldDomain.class);
@@ -35,6 +37,8 @@ public final class TypeCodec {
         out.putByte(
                 switch (type) {
                     case EnumType _ -> ENUM;
+                    case TypeDescriptor.RangeType _ -> RANGE;
+                    case TypeDescriptor.MultirangeType _ -> MULTIRANGE;
                     case TypeDescriptor.ExtensionType provided -> throw provided.unchangeable();
                     case DomainType made -> made.domain() == 0 ? DOMAIN : NESTED_DOMAIN;
                     case CompositeType made ->
@@ -47,6 +51,13 @@ public final class TypeCodec {
         switch (type) {
             case TypeDescriptor.ExtensionType provided -> throw provided.unchangeable();
             case EnumType made -> LABELS.write(made.labels(), out);
+            case TypeDescriptor.RangeType made -> {
+                DescriptorCodec.writeType(made.subtype(), out);
+                out.putVarLong(made.multirangeOid());
+                out.putVarLong(made.collation());
+                out.putVarLong(made.difference());
+            }
+            case TypeDescriptor.MultirangeType made -> DescriptorCodec.writeType(made.range(), out);
             case CompositeType made -> {
                 DescriptorCodec.writeList(made.fields(), out, DescriptorCodec::writeField);
                 out.putVarInt(made.nextNumber());
@@ -83,6 +94,19 @@ public final class TypeCodec {
         String name = in.getString();
         return switch (kind) {
             case ENUM -> new EnumType(oid, arrayOid, schema, name, LABELS.read(in));
+            case RANGE ->
+                    new TypeDescriptor.RangeType(
+                            oid,
+                            arrayOid,
+                            schema,
+                            name,
+                            DescriptorCodec.readType(in),
+                            in.getVarLong(),
+                            in.getVarLong(),
+                            in.getVarLong());
+            case MULTIRANGE ->
+                    new TypeDescriptor.MultirangeType(
+                            oid, arrayOid, schema, name, DescriptorCodec.readType(in));
             case COMPOSITE, COMPOSITE_OF_DOMAINS ->
                     new CompositeType(
                             oid,

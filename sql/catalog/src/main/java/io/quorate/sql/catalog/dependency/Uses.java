@@ -2,6 +2,7 @@ package io.quorate.sql.catalog.dependency;
 
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor.Use;
@@ -74,7 +75,9 @@ public final class Uses {
                         table.columns().stream().map(ColumnDescriptor::defaultSql),
                         table.checks().stream().map(CheckDescriptor::expressionSql))
                 .flatMap(expression -> of(expression, schema).stream())
-                .anyMatch(use -> schema.routine(use.object()) != null);
+                .anyMatch(use ->
+                        schema.routine(use.object()) != null
+                                || schema.object(use.object()) instanceof OperatorDescriptor);
     }
 
     /// Returns a bound body with statements whose range tables have changed.

@@ -25,6 +25,9 @@ public record CommentTarget(long classOid, long objectOid, int subId)
     public static final long ROUTINE = 1255;
 
     /// `pg_trigger`.
+    public static final long OPERATOR = 2617;
+
+    public static final long CAST = 2605;
     public static final long TRIGGER = 2620;
 
     /// `pg_policy`.

@@ -114,6 +114,17 @@ public final class BoundSql {
     /// A call of a user's routine. The name in `call` is the one that the routine had then.
     public record RoutineCall(int oid, FunctionCall call) implements Form {}
 
+    /// An expression such as `a + b` or `NULLIF(a, b)` whose own operator is a user's.
+    public record UserOperator(int oid, Expression use) implements Form {}
+
+    /// An operand of a user's cast. As in PostgreSQL, the conversion outlives the cast.
+    public record UserCast(Conversion conversion, Expression operand) implements Form {}
+
+    /// @param function 0 for a conversion through text
+    /// @param isOfElements whether it converts each element of an array
+    public record Conversion(
+            int typeOid, int typmod, int function, boolean isExplicit, boolean isOfElements) {}
+
     /// A value of a partition bound, of the type of `key`, as [Partitioning#conditionOf] writes it.
     public record PartitionValue(String text, Expression key) implements Form {}
 
@@ -173,6 +184,16 @@ public final class BoundSql {
                 yield new CompositeRow(integer(first), fields);
             }
             case "routine" -> new RoutineCall(integer(first), (FunctionCall) arguments.get(1));
+            case "user_operator" -> new UserOperator(integer(first), arguments.get(1));
+            case "user_cast" ->
+                    new UserCast(
+                            new Conversion(
+                                    integer(first),
+                                    integer(arguments.get(1)),
+                                    integer(arguments.get(2)),
+                                    integer(arguments.get(3)) != 0,
+                                    integer(arguments.get(4)) != 0),
+                            arguments.get(5));
             case "own_row" -> new OwnRow();
             case "expand" -> new Expansion(integer(first), arguments.get(1));
             case "partition_value" ->
@@ -199,6 +220,18 @@ public final class BoundSql {
             }
             case RoutineCall routine ->
                     call("routine", List.of(number(routine.oid()), routine.call()));
+            case UserOperator operator ->
+                    call("user_operator", List.of(number(operator.oid()), operator.use()));
+            case UserCast(Conversion how, Expression operand) ->
+                    call(
+                            "user_cast",
+                            List.of(
+                                    number(how.typeOid()),
+                                    number(how.typmod()),
+                                    number(how.function()),
+                                    number(how.isExplicit() ? 1 : 0),
+                                    number(how.isOfElements() ? 1 : 0),
+                                    operand));
             case OwnRow _ -> call("own_row", List.of(number(0)));
             case Expansion expansion ->
                     call("expand", List.of(number(expansion.source()), expansion.call()));

@@ -181,6 +181,7 @@ public final class CatalogVersions {
                 type instanceof TypeDescriptor.CompositeType composite
                         && !composite.collations().isEmpty(),
                 ClusterFeature.LOCALES);
+        required.addIf(type instanceof TypeDescriptor.RangeType, ClusterFeature.USER_RANGES);
         if (type instanceof TypeDescriptor.DomainType domain) {
             add(domain.collation());
             addConstants(domain.defaultSql());
@@ -195,6 +196,7 @@ public final class CatalogVersions {
         routine.parameters().forEach(parameter -> addType(parameter.typeOid()));
         if (routine.body() instanceof RoutineDescriptor.Aggregation steps) {
             addType(steps.typeOid());
+            required.addIf(steps.sortOperator() != 0, ClusterFeature.USER_OPERATORS);
             for (long function :
                     List.of(
                             steps.transitionFunction(),

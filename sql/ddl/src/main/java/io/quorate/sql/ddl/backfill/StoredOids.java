@@ -30,6 +30,8 @@ public final class StoredOids {
                     SqlType.REGCLASS.oid(),
                     SqlType.REGCONFIG.oid(),
                     SqlType.REGNAMESPACE.oid(),
+                    SqlType.REGOPER.oid(),
+                    SqlType.REGOPERATOR.oid(),
                     SqlType.REGPROC.oid(),
                     SqlType.REGPROCEDURE.oid(),
                     SqlType.REGROLE.oid(),

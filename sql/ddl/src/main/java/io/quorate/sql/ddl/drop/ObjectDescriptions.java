@@ -1,9 +1,11 @@
 package io.quorate.sql.ddl.drop;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
@@ -32,6 +34,15 @@ public record ObjectDescriptions(Schema schema, DdlSession session) {
                             + CollationNames.quoted(
                                     collation.collation(), schema, session.searchPath());
             case TypeDescriptor type -> type(type.oid());
+            case OperatorDescriptor operator ->
+                    "operator " + operator.signature(schema, session.searchPath());
+            case CastDescriptor cast ->
+                    "cast from %s to %s"
+                            .formatted(
+                                    RoutineTypes.format(
+                                            cast.source(), schema, session.searchPath()),
+                                    RoutineTypes.format(
+                                            cast.target(), schema, session.searchPath()));
             case DatabaseDescriptor.Extension extension -> "extension " + extension.name();
             default -> object.noun() + " " + shown(object, object.name());
         };

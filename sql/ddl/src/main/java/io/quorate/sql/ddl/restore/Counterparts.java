@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.restore;
 
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -75,6 +76,17 @@ record Counterparts(RestoreSource source, Schema live) {
                 .orElse(null);
     }
 
+    /// @param restored as for a routine
+    @Nullable OperatorDescriptor of(OperatorDescriptor operator, Set<Long> restored) {
+        List<Long> types =
+                operator.operandTypes().stream().map(oid -> typeOid(oid, restored)).toList();
+        return source.isOwnPast()
+                        && live.object(operator.oid()) instanceof OperatorDescriptor same
+                        && same.operandTypes().equals(types)
+                ? same
+                : live.findOperator(operator.schema(), operator.name(), types, List.of());
+    }
+
     /// The live oid of an object of any kind that a `reg…` value can name, except a role.
     @Nullable Long oidOf(long oid) {
         Schema past = source.schema();
@@ -89,6 +101,9 @@ record Counterparts(RestoreSource source, Schema live) {
         RoutineDescriptor routine = past.routine(oid);
         if (routine != null) {
             return oidOrNull(of(routine, Set.of()), RoutineDescriptor::oid);
+        }
+        if (past.object(oid) instanceof OperatorDescriptor operator) {
+            return oidOrNull(of(operator, Set.of()), OperatorDescriptor::oid);
         }
         TextSearchDescriptor configuration = past.searchConfiguration(oid);
         if (configuration != null) {

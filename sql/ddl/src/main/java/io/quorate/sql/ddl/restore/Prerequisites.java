@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -128,6 +129,9 @@ final class Prerequisites {
             return;
         }
         storedTypes.addAll(EmbeddedTypes.in(object));
+        if (object instanceof TypeDescriptor type) {
+            past.companionsOf(type).forEach(each -> open.add(new Need(each.oid(), 0, isRequired)));
+        }
         List<Target> targets =
                 object.references().stream()
                         .filter(each -> isNeed(each, object))
@@ -170,6 +174,8 @@ final class Prerequisites {
             resolve(type, need.isRequired());
         } else if (routine != null) {
             resolve(routine, need.isRequired());
+        } else if (past.object(oid) instanceof OperatorDescriptor operator) {
+            resolve(operator, need.isRequired());
         } else if (collation != null) {
             resolve(collation, need.isRequired());
         } else if (sequence != null) {
@@ -236,6 +242,18 @@ final class Prerequisites {
                     throw changed(old.kind(), old.name());
                 }
             }
+        }
+    }
+
+    private void resolve(OperatorDescriptor operator, boolean isRequired) {
+        OperatorDescriptor now = counterparts.of(operator, restored);
+        if (now != null) {
+            if (now.resultType() != counterparts.typeOid(operator.resultType(), restored)) {
+                throw changed("operator", operator.name());
+            }
+            use(operator.oid(), now.oid());
+        } else if (isRequired) {
+            restore(operator);
         }
     }
 
@@ -402,6 +420,7 @@ final class Prerequisites {
                     now instanceof CompositeType is
                             && Set.copyOf(is.domains()).equals(Set.copyOf(was.domains()))
                             && Set.copyOf(is.collations()).equals(Set.copyOf(was.collations()));
+            case TypeDescriptor.RangeType _, TypeDescriptor.MultirangeType _ -> true;
             case ExtensionType _ -> throw Check.unreachable("an extension's type is not compared");
         };
     }

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -48,6 +49,9 @@ final class RestoredNames {
                             live.findRoutines(schema, name, List.of()).stream()
                                     .anyMatch(
                                             each -> each.inputTypes().equals(routine.inputTypes()));
+                    case OperatorDescriptor operator ->
+                            live.findOperator(schema, name, operator.operandTypes(), List.of())
+                                    != null;
                     case CatalogObject.InSchema _ ->
                             live.findObject(object.catalogKind(), schema, name, List.of()) != null;
                     default ->

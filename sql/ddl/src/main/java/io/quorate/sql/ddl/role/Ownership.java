@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.Subscription;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TextSearchDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
@@ -141,6 +142,9 @@ public final class Ownership {
             if (!Schema.isTemporary(sequence.schema())) {
                 move(sequence.oid(), to, changes);
             }
+        }
+        if (schema.object(object) instanceof TypeDescriptor type) {
+            schema.companionsOf(type).forEach(each -> move(each.oid(), to, changes));
         }
         changes.put(moved(schema, object, to));
     }

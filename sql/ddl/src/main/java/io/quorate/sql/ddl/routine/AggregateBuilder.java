@@ -11,13 +11,15 @@ import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.RoutineCommand;
-import io.quorate.sql.parse.ast.RoutineCommand.AggregateOption;
+import io.quorate.sql.parse.ast.RoutineCommand.DefinitionOption;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeCategory;
 import io.quorate.sql.type.cast.Casts;
 import io.quorate.sql.type.encoding.TypeText;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -37,13 +39,14 @@ final class AggregateBuilder {
                     "finalfunc",
                     "finalfunc_extra",
                     "combinefunc",
+                    "sortop",
                     "parallel");
 
     private final RoutineSession session;
     private final String namespace;
     private final Schema schema;
     private final RoutineBuilder builder;
-    private final Map<String, AggregateOption> options = new HashMap<>();
+    private final Map<String, DefinitionOption> options = new HashMap<>();
 
     AggregateBuilder(RoutineSession session, String namespace) {
         this.session = session;
@@ -53,7 +56,7 @@ final class AggregateBuilder {
     }
 
     RoutineDescriptor aggregate(RoutineCommand.CreateAggregate create) {
-        for (AggregateOption option : create.options()) {
+        for (DefinitionOption option : create.options()) {
             String name = option.name().text().replaceFirst("1$", "");
             if (!SUPPORTED.contains(name)) {
                 throw DdlErrors.unsupported(
@@ -120,7 +123,8 @@ final class AggregateBuilder {
                         finisher == null ? 0 : finisher.oid(),
                         combine,
                         initial,
-                        hasExtra),
+                        hasExtra,
+                        sortOperator(parameters)),
                 new RoutineDescriptor.Attributes(
                         Volatility.IMMUTABLE,
                         false,
@@ -130,6 +134,26 @@ final class AggregateBuilder {
                         1,
                         0,
                         List.of()));
+    }
+
+    /// The oid of SORTOP, or 0.
+    private long sortOperator(List<RoutineDescriptor.Parameter> parameters) {
+        DefinitionOption option = options.get("sortop");
+        if (option == null) {
+            return 0;
+        }
+        if (parameters.size() != 1) {
+            throw RoutineBuilder.invalid(
+                    "sort operator can only be specified for single-argument aggregates");
+        }
+        OperatorName name = DefinitionOptions.operator(option);
+        List<Long> types = Collections.nCopies(2, parameters.getFirst().typeOid());
+        long oid = session.definitions().routines().operator(name, types);
+        if (oid == 0) {
+            throw session.definitions().routines().missingOperator(name, types);
+        }
+        session.notice("00000", "SORTOP is stored, but has no effect on plans");
+        return oid;
     }
 
     /// A function that returns a new state.
@@ -162,7 +186,7 @@ final class AggregateBuilder {
 
     /// The name of a type or function, which may also be written as a string.
     private TypeName required(String name) {
-        AggregateOption option = options.get(name);
+        DefinitionOption option = options.get(name);
         if (option == null || (option.type() == null && option.text() == null)) {
             throw RoutineBuilder.invalid("aggregate " + name + " must be specified");
         }
@@ -172,7 +196,7 @@ final class AggregateBuilder {
     }
 
     private @Nullable String text(String name) {
-        AggregateOption option = options.get(name);
+        DefinitionOption option = options.get(name);
         return option == null
                 ? null
                 : option.type() != null ? option.type().name().last() : option.text();

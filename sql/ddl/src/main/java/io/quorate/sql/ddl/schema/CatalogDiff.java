@@ -1,10 +1,12 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -233,6 +235,7 @@ final class CatalogDiff {
                     case Subscription subscription -> subscription(subscription);
                     case NamespaceDescriptor namespace -> namespace(oid, namespace);
                     case TypeDescriptor type -> inRelationNames(type);
+                    case CastDescriptor cast -> named(oid, cast.noun(), cast.name());
                     case TableDescriptor table -> table(oid, table);
                     case SequenceDescriptor sequence -> inRelationNames(sequence);
                     case ViewDescriptor view -> inRelationNames(view);
@@ -326,15 +329,19 @@ final class CatalogDiff {
 
     /// The traits of an object whose kind has a space of names of its own.
     private Traits other(long oid, CatalogObject.InSchema object) {
+        String operands =
+                object instanceof OperatorDescriptor operator
+                        ? operator.operandTypes().toString()
+                        : "";
+        Traits traits = named(oid, object.noun(), object.schema() + "." + object.name() + operands);
+        traits.needs().add(schemaName(object.schema()));
+        return traits;
+    }
+
+    private Traits named(long oid, String noun, String name) {
         Traits traits = new Traits("");
         traits.oids().add(oid);
-        traits.names()
-                .add(
-                        Footprint.row(
-                                object.noun() + " name",
-                                scope,
-                                object.schema() + "." + object.name()));
-        traits.needs().add(schemaName(object.schema()));
+        traits.names().add(Footprint.row(noun + " name", scope, name));
         return traits;
     }
 

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.reference.Reference;
+import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -77,6 +78,12 @@ public final class EmbeddedTypes {
                     && !substituted(domain.type(), type, type).equals(domain.type())) {
                 changes.put(domain.withBase(substituted(domain.type(), type, type)));
             }
+            if (other instanceof TypeDescriptor.RangeType range) {
+                changes.put(range.withSubtype(substituted(range.subtype(), type, type)));
+            }
+            if (other instanceof TypeDescriptor.MultirangeType multirange) {
+                changes.put(multirange.withRange(substituted(multirange.range(), type, type)));
+            }
             if (other instanceof CompositeType composite && other.oid() != changed.oid()) {
                 List<SqlType.Field> fields = fieldsWith(composite.fields(), type, type);
                 if (!fields.equals(composite.fields())) {
@@ -114,6 +121,9 @@ public final class EmbeddedTypes {
         SqlType element = type.element();
         if (element != null && element.oid() >= FIRST_USER_OID) {
             SqlType changed = substituted(element, part, replacement);
+            if (RangeTypes.isRangeOrMultirange(type)) {
+                return RangeTypes.withElement(type, changed);
+            }
             SqlType array = changed.equals(element) ? null : SqlType.arrayOf(changed);
             return array == null ? type : array;
         }

@@ -70,6 +70,10 @@ final class RetypedExpressions {
 
     private String rebind(String sql, Function<Expression, String> bind) {
         Expression stored = Parser.parseExpression(sql);
+        // Bound again, it could take up an operator or cast that was defined since.
+        if (!readsChangedColumn(stored)) {
+            return sql;
+        }
         Expression expanded = Normalizer.withoutBetween(stored);
         Supplier<Expression> withOldCasts =
                 () -> (Expression) withCasts(expanded, oldCasts(expanded));
@@ -94,6 +98,22 @@ final class RetypedExpressions {
         QuorateException first = errors.removeFirst();
         errors.forEach(first::addSuppressed);
         throw first;
+    }
+
+    private boolean readsChangedColumn(Expression stored) {
+        boolean[] found = {false};
+        Trees.walk(
+                stored,
+                node ->
+                        found[0] |=
+                                node instanceof Expression.ColumnReference column
+                                        ? before.column(column.last()) == null
+                                                || !Objects.equals(
+                                                        before.column(column.last()),
+                                                        after.column(column.last()))
+                                        : node instanceof Expression.Star
+                                                || BoundSql.read(node) instanceof BoundSql.OwnRow);
+        return found[0];
     }
 
     /// Empty unless the expression reads a changed column. Leaves out the cast of a column to its new type.

@@ -12,6 +12,7 @@ import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Portal.RowSink;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.bind.ProcedureCall;
+import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
@@ -59,6 +60,8 @@ import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.stored.CollationNames;
+import io.quorate.sql.stored.Deparser;
+import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
@@ -123,6 +126,8 @@ final class Body implements BodyRunner {
     private @Nullable InternalTransaction callsTransaction;
 
     private record DomainKey(String schema, String name, SqlType base) {}
+
+    private record CastKey(SqlType source, TypeName target) {}
 
     Body(SessionBodies bodies, @Nullable Body parent, StatementContext caller, Kind kind) {
         this.bodies = bodies;
@@ -272,6 +277,29 @@ final class Body implements BodyRunner {
     @Override
     public BodyType typeOfRow(QualifiedName relation) {
         return BodyTypes.row(session, relation);
+    }
+
+    @Override
+    public @Nullable CastDescriptor assignmentCast(SqlType source, SqlType target) {
+        CastDescriptor cast = session.schema().findCast(source.oid(), target.oid());
+        return cast != null && cast.appliesIn(CastContext.ASSIGNMENT) ? cast : null;
+    }
+
+    @Override
+    public @Nullable Object cast(Object value, SqlType source, SqlType target) {
+        TypeName name = Deparser.typeName(target.withTypmod(-1), session.schema(), List.of());
+        BodyPlan cast =
+                cached(
+                        new CastKey(source, name),
+                        BodyPlan.class,
+                        0,
+                        () ->
+                                new BodyPlan(
+                                        "SQL expression",
+                                        "$1",
+                                        Statements.valueOf(new Expression.Parameter(1, 0), name),
+                                        null));
+        return evaluate(cast, Variables.numbered(List.of(source), new Object[] {value}));
     }
 
     @Override

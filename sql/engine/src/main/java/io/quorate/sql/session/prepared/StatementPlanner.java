@@ -303,14 +303,12 @@ public final class StatementPlanner {
                         statement,
                         schema,
                         (_, context) ->
-                                binder.bindWithPrivileges(
+                                binder.bindForSystem(
                                         statement,
                                         new BindContext(
                                                 context.schema(),
                                                 context.searchPath(),
-                                                context.format()),
-                                        List.of(),
-                                        OpenLiterals.none())));
+                                                context.format()))));
     }
 
     /// A plan that is authorized before each run.

@@ -6,7 +6,7 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
-import io.quorate.sql.bind.routine.RoutineLookup;
+import io.quorate.sql.bind.resolve.UserFunctions;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
@@ -139,7 +139,7 @@ public final class SessionRoutines {
     @Nullable Object callTrigger(RoutineHost host, Schema schema, TriggerCall call) {
         RoutineDescriptor descriptor = schema.routine(call.trigger().functionOid());
         if (descriptor == null) {
-            throw RoutineLookup.dropped(call.trigger().functionOid());
+            throw UserFunctions.dropped(call.trigger().functionOid());
         }
         TypedRoutine routine = typed(descriptor, OF_TRIGGERS, schema).routine;
         return asDeclared(
@@ -178,7 +178,7 @@ public final class SessionRoutines {
     private TypedRoutine authorized(Schema schema, int oid, Signature signature) {
         RoutineDescriptor descriptor = schema.routine(oid);
         if (descriptor == null) {
-            throw RoutineLookup.dropped(oid);
+            throw UserFunctions.dropped(oid);
         }
         Known entry = typed(descriptor, signature, schema);
         Principal principal = session.principal();

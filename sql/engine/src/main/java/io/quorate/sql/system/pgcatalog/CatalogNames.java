@@ -47,7 +47,8 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
                         ? routines.signature(oid)
                         : RoutineTypes.signature(routine, schema(), searchPath);
             }
-            case "regoper" -> routines.operatorName(oid);
+            case "regoper" -> new OperatorNames(this).name(oid);
+            case "regoperator" -> new OperatorNames(this).signature(oid);
             case "regnamespace" -> schemaName(oid);
             case "regtype" -> typeName(oid);
             case "regconfig" -> TextSearchFamily.nameOf(this, TextSearchKind.CONFIGURATION, oid);
@@ -73,6 +74,8 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
         return switch (regType.name()) {
             case "regclass" -> relationOid(name);
             case "regproc" -> routineOid(name);
+            case "regoper" -> new OperatorNames(this).oidOfName(name);
+            case "regoperator" -> new OperatorNames(this).oidOfSignature(name);
             case "regprocedure" ->
                     name.contains("(")
                             ? routines.oid(Parser.parseSignature(name), schema(), searchPath)

@@ -175,9 +175,12 @@ public final class IndexFamily {
         return SqlArray.vector(SqlType.OID, oids);
     }
 
-    /// A type without a class of its own is compared as text or as an array.
     private long operatorClass(ColumnDescriptor column) {
-        SqlType type = column.type();
+        return defaultClass(column.type());
+    }
+
+    /// A type without a class of its own is compared as text or as an array.
+    long defaultClass(SqlType type) {
         SqlType opened =
                 switch (type.kind()) {
                     case VARCHAR -> SqlType.TEXT;

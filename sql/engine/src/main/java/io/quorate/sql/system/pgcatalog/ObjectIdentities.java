@@ -2,8 +2,10 @@ package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
@@ -77,6 +79,8 @@ public final class ObjectIdentities {
                     case (int) CommentTarget.RELATION -> relation(oid, column);
                     case (int) CommentTarget.TYPE -> type(oid);
                     case (int) CommentTarget.ROUTINE -> routine(oid);
+                    case (int) CommentTarget.OPERATOR -> operator(oid);
+                    case (int) CommentTarget.CAST -> cast(oid);
                     case (int) CommentTarget.CONSTRAINT -> constraint(oid);
                     case (int) CommentTarget.TRIGGER -> trigger(oid);
                     case (int) CommentTarget.POLICY -> policy(oid);
@@ -261,6 +265,32 @@ public final class ObjectIdentities {
     private Identity routine(String type, String namespace, String name, List<Long> inputs) {
         String types = inputs.stream().map(this::identityOfType).collect(Collectors.joining(","));
         return new Identity(type, namespace, null, qualified(namespace, name) + "(" + types + ")");
+    }
+
+    private Identity operator(long oid) {
+        OperatorDescriptor found = new OperatorNames(names).byOid(oid);
+        return found == null
+                ? Identity.missing("operator")
+                : new Identity(
+                        "operator",
+                        found.schema(),
+                        null,
+                        found.qualifiedName()
+                                + OperatorDescriptor.formatOperands(
+                                        found.operandTypes(), this::identityOfType));
+    }
+
+    private Identity cast(long oid) {
+        return schema.object(oid) instanceof CastDescriptor cast
+                ? new Identity(
+                        "cast",
+                        null,
+                        null,
+                        "(%s AS %s)"
+                                .formatted(
+                                        identityOfType(cast.source()),
+                                        identityOfType(cast.target())))
+                : Identity.missing("cast");
     }
 
     private Identity constraint(long oid) {

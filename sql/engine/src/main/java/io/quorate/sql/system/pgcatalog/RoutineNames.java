@@ -8,7 +8,6 @@ import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlFunction;
-import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.type.RowTypes;
@@ -130,9 +129,8 @@ public final class RoutineNames {
                 : null;
     }
 
-    public @Nullable String operatorName(long oid) {
-        SqlOperator operator = functions.operators().byOid((int) oid);
-        return operator == null ? null : operator.symbol();
+    Functions functions() {
+        return functions;
     }
 
     /// As `pg_get_function_result` says it.

@@ -24,15 +24,17 @@ public final class TypeFamily {
     private static final int DOMAIN_RECEIVE = 2598;
 
     private final TypeTable types;
+    private final IndexFamily indexes;
 
-    public TypeFamily(TypeTable types) {
+    public TypeFamily(TypeTable types, IndexFamily indexes) {
+        this.indexes = indexes;
         this.types = types;
     }
 
     public void register(Contents contents) {
         contents.ofDefinitions(Schema.PG_CATALOG, "pg_type", this::types);
         contents.ofSchema(Schema.PG_CATALOG, "pg_enum", TypeFamily::labels);
-        contents.ofSchema(Schema.PG_CATALOG, "pg_range", (schema, rows) -> ranges(rows));
+        contents.ofSchema(Schema.PG_CATALOG, "pg_range", this::ranges);
     }
 
     private void types(Schema schema, Definitions definitions, RowSet rows) {
@@ -184,7 +186,7 @@ public final class TypeFamily {
         }
     }
 
-    private static void ranges(RowSet rows) {
+    private void ranges(Schema schema, RowSet rows) {
         for (String[] row : Resources.table("ranges.tsv")) {
             SqlType type = Check.present(Types.byName(row[1]), "ranges.tsv names range types");
             rows.row()
@@ -194,6 +196,17 @@ public final class TypeFamily {
                     .set("rngsubopc", Long.parseLong(row[2]))
                     .set("rngcanonical", Long.parseLong(row[3]))
                     .set("rngsubdiff", Long.parseLong(row[4]));
+        }
+        for (TypeDescriptor type : schema.types()) {
+            if (type instanceof TypeDescriptor.RangeType range) {
+                rows.row()
+                        .set("rngtypid", range.oid())
+                        .set("rngsubtype", range.subtype().oid())
+                        .set("rngmultitypid", range.multirangeOid())
+                        .set("rngcollation", range.collation())
+                        .set("rngsubopc", indexes.defaultClass(range.subtype()))
+                        .set("rngsubdiff", range.difference());
+            }
         }
     }
 

@@ -15,6 +15,7 @@ import io.quorate.sql.system.pgcatalog.RoutineNames;
 import io.quorate.sql.system.pgcatalog.SupportFunction;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
@@ -169,9 +170,10 @@ public final class RoutineFamily {
                     .set("oprnegate", operator.negatorOid())
                     .set("oprcode", operator.function().oid());
         }
+        OperatorRows.operators(schema, rows);
     }
 
-    /// Casts are computed here, not called: they have no function.
+    /// Built-in casts are computed here, not called: they have no function.
     private static void casts(Schema schema, RowSet rows) {
         long oid = 10_000;
         for (Casts.CastRow cast : Casts.all()) {
@@ -182,13 +184,14 @@ public final class RoutineFamily {
                     .set("oid", oid++)
                     .set("castsource", cast.source().oid())
                     .set("casttarget", cast.target().oid())
-                    .set("castcontext", contextCode(cast))
+                    .set("castcontext", contextCode(cast.context()))
                     .set("castmethod", String.valueOf(cast.method()));
         }
+        OperatorRows.casts(schema, rows);
     }
 
-    private static String contextCode(Casts.CastRow cast) {
-        return switch (cast.context()) {
+    static String contextCode(CastContext context) {
+        return switch (context) {
             case IMPLICIT -> "i";
             case ASSIGNMENT -> "a";
             case EXPLICIT -> "e";

@@ -51,9 +51,12 @@ final class UserRoutines {
                         row.set("prosrc", source.text())
                                 .set(
                                         "prolang",
-                                        source.language().equals(RoutineDescriptor.SQL)
-                                                ? Oids.SQL_LANGUAGE
-                                                : Oids.PLPGSQL_LANGUAGE);
+                                        switch (source.language()) {
+                                            case RoutineDescriptor.SQL -> Oids.SQL_LANGUAGE;
+                                            case RoutineDescriptor.INTERNAL ->
+                                                    Oids.INTERNAL_LANGUAGE;
+                                            default -> Oids.PLPGSQL_LANGUAGE;
+                                        });
                 case RoutineDescriptor.Standard standard ->
                         row.set("prosqlbody", String.join("; ", standard.texts()))
                                 .set("prolang", Oids.SQL_LANGUAGE);
@@ -114,6 +117,7 @@ final class UserRoutines {
                         .set("aggfinalfn", steps.finalFunction())
                         .set("aggcombinefn", steps.combineFunction())
                         .set("aggfinalextra", steps.hasFinalExtra())
+                        .set("aggsortop", steps.sortOperator())
                         .set("aggfinalmodify", "r")
                         .set("aggmfinalmodify", "r")
                         .set("aggtranstype", steps.typeOid())

@@ -2,6 +2,7 @@ package io.quorate.sql.system.view;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.type.ExtensionTypes;
+import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.Types;
@@ -92,6 +93,13 @@ public final class TypeTable {
         SqlType element = type.element();
         if (type.kind() == TypeKind.ENUM) {
             return ENUM;
+        }
+        if (RangeTypes.isRangeOrMultirange(type) && !byOid.containsKey(type.oid())) {
+            SqlType model =
+                    of(RangeTypes.elementOf(type)).align().equals("d")
+                            ? RangeTypes.INT8RANGE
+                            : RangeTypes.INT4RANGE;
+            return of(type.kind() == TypeKind.RANGE ? model : RangeTypes.multirangeOf(model));
         }
         if (type.kind() == TypeKind.CITEXT) {
             return of(SqlType.TEXT);

@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.SqlOperator;
@@ -13,7 +14,6 @@ import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.Types;
 import io.quorate.sql.type.cast.Casts;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import java.util.ArrayList;
@@ -48,17 +48,11 @@ public final class ExprCodec {
     }
 
     public static void writeType(SqlType type, ByteWriter out) {
-        out.putInt(type.oid());
-        out.putInt(type.typmod());
+        DescriptorCodec.writeType(type, out);
     }
 
     public static SqlType readType(ByteReader in) {
-        int oid = in.getInt();
-        SqlType type = Types.byOid(oid);
-        if (type == null) {
-            throw new CorruptBytes("a fragment with the type " + oid);
-        }
-        return type.withTypmod(in.getInt());
+        return DescriptorCodec.readType(in);
     }
 
     public static void writeTypes(List<SqlType> types, ByteWriter out) {

@@ -35,11 +35,13 @@ final class BatchingRules {
         return Exprs.any(
                 expr,
                 each ->
-                        each instanceof Expr.Call call
-                                && (call.callee().name().equals("set_config")
-                                        || (call.callee().runsStatements()
-                                                && call.callee().volatility()
-                                                        == Volatility.VOLATILE)));
+                        Exprs.callsItself(
+                                each,
+                                callee ->
+                                        callee.name().equals("set_config")
+                                                || (callee.runsStatements()
+                                                        && callee.volatility()
+                                                                == Volatility.VOLATILE)));
     }
 
     /// Whether it reads or changes a sequence or a setting. No snapshot hides those changes.

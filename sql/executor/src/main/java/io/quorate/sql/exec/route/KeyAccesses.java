@@ -304,6 +304,7 @@ final class KeyAccesses {
                     new Expr.Correlated(parameter.index(), parameter.type());
             case Expr.DomainValue domain -> known(domain.operand());
             case Expr.Call call when !isPure(call) -> null;
+            case Expr.NullIf nullIf when nullIf.equality().operator() == null -> null;
             case Expr.Call _, Expr.Cast _, Expr.Coalesce _, Expr.NullIf _, Expr.ArrayOf _ ->
                     withChildren(expr, KeyAccesses::known);
             default -> null;

@@ -1,10 +1,9 @@
 package io.quorate.sql.function.resolve;
 
-import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeCategory;
 import io.quorate.sql.type.TypeKind;
-import io.quorate.sql.type.cast.Casts;
+import io.quorate.sql.type.cast.TypeRules;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,20 +33,28 @@ final class Candidates {
         return null;
     }
 
-    static <R> Choice<R> choose(List<Candidate<R>> all, List<SqlType> arguments) {
+    static <R> Choice<R> choose(List<Candidate<R>> all, List<SqlType> arguments, TypeRules rules) {
         List<Candidate<R>> candidates = new ArrayList<>();
         for (Candidate<R> candidate : all) {
-            if (!isDouble(candidate, all)
-                    && Casts.canCoerce(arguments, candidate.types(), CastContext.IMPLICIT)
-                    && Polymorphism.consistent(candidate.types(), arguments)) {
+            if (!isDouble(candidate, all) && accepts(candidate, arguments, rules)) {
                 candidates.add(candidate);
             }
         }
         if (candidates.size() <= 1) {
             return new Choice<>(candidates.isEmpty() ? null : candidates.getFirst(), false);
         }
-        Candidate<R> best = select(candidates, arguments);
+        Candidate<R> best = select(candidates, arguments, rules);
         return new Choice<>(best, best == null);
+    }
+
+    private static boolean accepts(
+            Candidate<?> candidate, List<SqlType> arguments, TypeRules rules) {
+        for (int i = 0; i < arguments.size(); i++) {
+            if (!rules.isImplicit(arguments.get(i), candidate.types().get(i))) {
+                return false;
+            }
+        }
+        return Polymorphism.consistent(candidate.types(), arguments, rules);
     }
 
     /// Whether it takes the same by way of its last parameter as another does without.
@@ -61,7 +68,7 @@ final class Candidates {
 
     /// PostgreSQL's `func_select_candidate`.
     private static <R> @Nullable Candidate<R> select(
-            List<Candidate<R>> all, List<SqlType> arguments) {
+            List<Candidate<R>> all, List<SqlType> arguments, TypeRules rules) {
         List<Candidate<R>> candidates = keepBest(all, each -> exactMatches(each, arguments));
         if (candidates.size() == 1) {
             return candidates.getFirst();
@@ -78,7 +85,7 @@ final class Candidates {
         if (candidates.size() == 1) {
             return candidates.getFirst();
         }
-        return unknowns < arguments.size() ? byOneKnownType(candidates, arguments) : null;
+        return unknowns < arguments.size() ? byOneKnownType(candidates, arguments, rules) : null;
     }
 
     private static <R> List<Candidate<R>> keepBest(
@@ -165,7 +172,7 @@ final class Candidates {
 
     /// Where all known arguments are of one type, the unknown ones are taken as of it too.
     private static <R> @Nullable Candidate<R> byOneKnownType(
-            List<Candidate<R>> candidates, List<SqlType> arguments) {
+            List<Candidate<R>> candidates, List<SqlType> arguments, TypeRules rules) {
         SqlType known = null;
         for (SqlType argument : arguments) {
             if (isUnknown(argument)) {
@@ -182,11 +189,7 @@ final class Candidates {
         Candidate<R> found = null;
         List<SqlType> allKnown = Collections.nCopies(arguments.size(), known);
         for (Candidate<R> candidate : candidates) {
-            boolean fits = Polymorphism.consistent(candidate.types(), allKnown);
-            for (SqlType type : candidate.types()) {
-                fits &= Casts.canCoerce(known, type, CastContext.IMPLICIT);
-            }
-            if (fits) {
+            if (accepts(candidate, allKnown, rules)) {
                 if (found != null) {
                     return null;
                 }

@@ -2,11 +2,10 @@ package io.quorate.sql.function.resolve;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeCategory;
 import io.quorate.sql.type.TypeKind;
-import io.quorate.sql.type.cast.Casts;
+import io.quorate.sql.type.cast.TypeRules;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +18,10 @@ public final class CommonType {
     /// other.
     ///
     /// @param context for the message: `CASE`, `UNION`, `VALUES`, …
-    public static SqlType select(List<SqlType> types, String context) {
-        SqlType common = choose(types, context);
+    public static SqlType select(List<SqlType> types, String context, TypeRules rules) {
+        SqlType common = choose(types, context, rules);
         for (SqlType type : types) {
-            if (!Casts.canCoerce(type, common, CastContext.IMPLICIT)) {
+            if (!rules.isImplicit(type, common)) {
                 throw new QuorateException(
                         ErrorCode.CANNOT_COERCE,
                         context
@@ -47,13 +46,13 @@ public final class CommonType {
     }
 
     /// As [#select], null instead of an error.
-    public static @Nullable SqlType selectOrNull(List<SqlType> types) {
-        SqlType common = choose(types, null);
+    public static @Nullable SqlType selectOrNull(List<SqlType> types, TypeRules rules) {
+        SqlType common = choose(types, null, rules);
         if (common.kind() == TypeKind.UNKNOWN) {
             return null;
         }
         for (SqlType type : types) {
-            if (!Casts.canCoerce(type, common, CastContext.IMPLICIT)) {
+            if (!rules.isImplicit(type, common)) {
                 return null;
             }
         }
@@ -63,7 +62,7 @@ public final class CommonType {
     /// PostgreSQL's `select_common_type`: the first known type, given up for a later one of the
     /// same category that it goes to and that does not go back, unless it is already preferred.
     /// Without a context a conflict of categories answers `unknown`.
-    private static SqlType choose(List<SqlType> types, @Nullable String context) {
+    private static SqlType choose(List<SqlType> types, @Nullable String context, TypeRules rules) {
         SqlType first = types.getFirst();
         if (allSame(types) && first.kind() != TypeKind.UNKNOWN) {
             return plain(first);
@@ -88,8 +87,8 @@ public final class CommonType {
                                 + plain(type).format()
                                 + " cannot be matched");
             } else if (!chosen.preferred()
-                    && Casts.canCoerce(chosen, type, CastContext.IMPLICIT)
-                    && !Casts.canCoerce(type, chosen, CastContext.IMPLICIT)) {
+                    && rules.isImplicit(chosen, type)
+                    && !rules.isImplicit(type, chosen)) {
                 chosen = plain(type);
             }
         }

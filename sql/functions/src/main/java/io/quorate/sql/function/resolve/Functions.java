@@ -22,6 +22,7 @@ import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.cast.Casts;
+import io.quorate.sql.type.cast.TypeRules;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -70,32 +71,37 @@ public final class Functions {
         return resolve(name, WrittenArguments.of(argumentTypes));
     }
 
+    public ResolvedRoutine resolve(String name, WrittenArguments written) {
+        return resolve(name, written, TypeRules.BUILT_IN);
+    }
+
     /// As [#resolve(String, List)]. The types of what is found are those of the function's
     /// parameters, in their order, whatever the order of the call.
-    public ResolvedRoutine resolve(String name, WrittenArguments written) {
+    public ResolvedRoutine resolve(String name, WrittenArguments written, TypeRules rules) {
         List<SqlType> argumentTypes = written.types();
         List<Candidate<Routine>> candidates = candidates(name, written);
         Candidate<Routine> exact = Candidates.exact(candidates, argumentTypes);
         if (exact != null) {
-            return resolved(exact, written);
+            return resolved(exact, written, rules);
         }
         ResolvedRoutine conversion = written.hasNames() ? null : conversion(name, argumentTypes);
         if (conversion != null) {
             return conversion;
         }
-        Candidates.Choice<Routine> choice = Candidates.choose(candidates, argumentTypes);
+        Candidates.Choice<Routine> choice = Candidates.choose(candidates, argumentTypes, rules);
         if (choice.ambiguous()) {
             choice =
                     Candidates.choose(
                             candidates.stream()
                                     .filter(each -> !isLaterOverload(each.routine().oid()))
                                     .toList(),
-                            argumentTypes);
+                            argumentTypes,
+                            rules);
         }
         if (choice.best() == null) {
             throw noChoice(name, written, choice.ambiguous());
         }
-        return resolved(choice.best(), written);
+        return resolved(choice.best(), written, rules);
     }
 
     /// Whether the function joined others of its name after release f66b74d9. It loses a tie, because stored
@@ -205,7 +211,8 @@ public final class Functions {
         return new ResolvedRoutine.TypeConversion(source, target);
     }
 
-    private static ResolvedRoutine resolved(Candidate<Routine> choice, WrittenArguments written) {
+    private static ResolvedRoutine resolved(
+            Candidate<Routine> choice, WrittenArguments written, TypeRules rules) {
         Routine routine = choice.routine();
         List<SqlType> arguments = written.types();
         boolean rearranged =
@@ -216,7 +223,8 @@ public final class Functions {
         if (Polymorphism.isPolymorphic(types)) {
             Polymorphism settled =
                     Check.present(
-                            Polymorphism.settle(types, arguments), "candidates are consistent");
+                            Polymorphism.settle(types, arguments, rules),
+                            "candidates are consistent");
             types = types.stream().map(settled::actual).toList();
             result = settled.actual(result);
         }

@@ -10,6 +10,7 @@ import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.resolve.Candidates.Candidate;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.cast.TypeRules;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -42,25 +43,80 @@ public final class Operators {
     ///
     /// @param left null for a prefix operator
     public ResolvedOperator resolve(String symbol, @Nullable SqlType left, SqlType right) {
-        return resolve(symbol, left, right, _ -> true);
+        return resolve(symbol, left, right, _ -> true, TypeRules.BUILT_IN);
     }
 
     /// @param exists by oid; false for the operators of an extension that is not installed
     public ResolvedOperator resolve(
-            String symbol, @Nullable SqlType left, SqlType right, IntPredicate exists) {
+            String symbol,
+            @Nullable SqlType left,
+            SqlType right,
+            IntPredicate exists,
+            TypeRules rules) {
         List<SqlType> arguments = left == null ? List.of(right) : List.of(left, right);
-        List<Candidate<SqlOperator>> candidates =
-                new ArrayList<>((left == null ? prefix : binary).getOrDefault(symbol, List.of()));
-        candidates.removeIf(each -> !exists.test(each.routine().oid()));
+        List<Candidate<SqlOperator>> candidates = candidates(symbol, arguments.size(), exists);
         Candidate<SqlOperator> exact = Candidates.exact(candidates, likeTheOther(arguments));
         if (exact != null) {
-            return resolved(exact, arguments);
+            return resolved(exact, arguments, rules);
         }
-        Candidates.Choice<SqlOperator> choice = Candidates.choose(candidates, arguments);
+        Candidates.Choice<SqlOperator> choice = Candidates.choose(candidates, arguments, rules);
         if (choice.best() == null) {
             throw noChoice(symbol, arguments, choice.ambiguous());
         }
-        return resolved(choice.best(), arguments);
+        return resolved(choice.best(), arguments, rules);
+    }
+
+    /// Chooses among users' operators and the built-in ones. Returns the oid, or 0 if none takes the arguments. Throws 42725.
+    ///
+    /// @param own in the order of the search path
+    /// @param builtInRank the place of the built-in operators in the search path
+    public long choose(
+            String symbol,
+            List<SqlType> arguments,
+            List<Overloads.Overload> own,
+            IntPredicate exists,
+            int builtInRank,
+            TypeRules rules) {
+        Map<List<SqlType>, Candidate<Long>> visible = new LinkedHashMap<>();
+        for (Candidate<SqlOperator> each : candidates(symbol, arguments.size(), exists)) {
+            if (own.stream()
+                    .noneMatch(other ->
+                            other.rank() <= builtInRank && other.types().equals(each.types()))) {
+                visible.put(
+                        each.types(),
+                        new Candidate<>((long) each.routine().oid(), each.types(), false));
+            }
+        }
+        own.forEach(each ->
+                visible.putIfAbsent(
+                        each.types(), new Candidate<>(each.oid(), each.types(), false)));
+        List<Candidate<Long>> candidates = List.copyOf(visible.values());
+        Candidate<Long> exact = Candidates.exact(candidates, likeTheOther(arguments));
+        if (exact != null) {
+            return exact.routine();
+        }
+        Candidates.Choice<Long> choice = Candidates.choose(candidates, arguments, rules);
+        if (choice.ambiguous()) {
+            throw noChoice(symbol, arguments, true);
+        }
+        return choice.best() == null ? 0 : choice.best().routine();
+    }
+
+    /// The built-in operator with exactly these operand types.
+    public @Nullable SqlOperator exact(String symbol, List<Long> typeOids) {
+        return candidates(symbol, typeOids.size(), _ -> true).stream()
+                .map(Candidate::routine)
+                .filter(each -> each.operandTypes().equals(typeOids))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private List<Candidate<SqlOperator>> candidates(
+            String symbol, int operands, IntPredicate exists) {
+        List<Candidate<SqlOperator>> candidates =
+                new ArrayList<>((operands == 1 ? prefix : binary).getOrDefault(symbol, List.of()));
+        candidates.removeIf(each -> !exists.test(each.routine().oid()));
+        return candidates;
     }
 
     public @Nullable SqlOperator byOid(int oid) {
@@ -102,14 +158,15 @@ public final class Operators {
     }
 
     private static ResolvedOperator resolved(
-            Candidate<SqlOperator> choice, List<SqlType> arguments) {
+            Candidate<SqlOperator> choice, List<SqlType> arguments, TypeRules rules) {
         SqlOperator operator = choice.routine();
         List<SqlType> types = choice.types();
         SqlType result = operator.resultType();
         if (Polymorphism.isPolymorphic(types)) {
             Polymorphism settled =
                     Check.present(
-                            Polymorphism.settle(types, arguments), "candidates are consistent");
+                            Polymorphism.settle(types, arguments, rules),
+                            "candidates are consistent");
             types = types.stream().map(settled::actual).toList();
             result = settled.actual(result);
         }
@@ -119,7 +176,7 @@ public final class Operators {
         return new ResolvedOperator(operator, types, result, implementation);
     }
 
-    private static QuorateException noChoice(
+    public static QuorateException noChoice(
             String symbol, List<SqlType> arguments, boolean ambiguous) {
         StringBuilder expression = new StringBuilder();
         if (arguments.size() == 2) {

@@ -7,6 +7,7 @@ import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.resolve.Candidates.Candidate;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.cast.TypeRules;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,7 +41,8 @@ public final class Overloads {
             WrittenArguments written,
             List<Overload> overloads,
             @Nullable Functions builtIns,
-            int builtInRank) {
+            int builtInRank,
+            TypeRules rules) {
         List<Candidate<Entry>> candidates = new ArrayList<>();
         if (builtIns != null) {
             for (Candidate<Routine> each : builtIns.candidates(name.getLast(), written)) {
@@ -61,7 +63,7 @@ public final class Overloads {
         Candidates.Choice<Entry> choice =
                 best != null
                         ? new Candidates.Choice<>(best, false)
-                        : Candidates.choose(candidates, written.types());
+                        : Candidates.choose(candidates, written.types(), rules);
         best = choice.best();
         if (best == null && builtIns != null && !choice.ambiguous()) {
             return null;
@@ -128,11 +130,11 @@ public final class Overloads {
 
     /// What the polymorphic ones among the declared types stand for in a call. Throws 42804 if the arguments disagree.
     public static UnaryOperator<SqlType> actualTypes(
-            List<SqlType> declared, List<SqlType> arguments) {
+            List<SqlType> declared, List<SqlType> arguments, TypeRules rules) {
         if (!Polymorphism.isPolymorphic(declared)) {
             return UnaryOperator.identity();
         }
-        Polymorphism settled = Polymorphism.settle(declared, arguments);
+        Polymorphism settled = Polymorphism.settle(declared, arguments, rules);
         if (settled == null) {
             throw new QuorateException(
                     ErrorCode.DATATYPE_MISMATCH,

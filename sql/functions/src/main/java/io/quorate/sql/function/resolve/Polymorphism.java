@@ -2,9 +2,9 @@ package io.quorate.sql.function.resolve;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.cast.TypeRules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,11 +25,15 @@ final class Polymorphism {
 
     private @Nullable SqlType compatible;
 
-    private Polymorphism() {}
+    private final TypeRules rules;
+
+    private Polymorphism(TypeRules rules) {
+        this.rules = rules;
+    }
 
     /// Whether the arguments agree with each other where the declared types ask for it.
-    static boolean consistent(List<SqlType> declared, List<SqlType> arguments) {
-        return !isPolymorphic(declared) || settle(declared, arguments) != null;
+    static boolean consistent(List<SqlType> declared, List<SqlType> arguments, TypeRules rules) {
+        return !isPolymorphic(declared) || settle(declared, arguments, rules) != null;
     }
 
     static boolean isPolymorphic(List<SqlType> types) {
@@ -37,8 +41,9 @@ final class Polymorphism {
     }
 
     /// Null where the arguments do not agree.
-    static @Nullable Polymorphism settle(List<SqlType> declared, List<SqlType> arguments) {
-        Polymorphism polymorphism = new Polymorphism();
+    static @Nullable Polymorphism settle(
+            List<SqlType> declared, List<SqlType> arguments, TypeRules rules) {
+        Polymorphism polymorphism = new Polymorphism(rules);
         List<SqlType> compatibles = new ArrayList<>();
         boolean agree = true;
         for (int i = 0; i < declared.size(); i++) {
@@ -58,7 +63,7 @@ final class Polymorphism {
         }
         agree &= polymorphism.settleParts();
         if (!compatibles.isEmpty()) {
-            polymorphism.compatible = CommonType.selectOrNull(compatibles);
+            polymorphism.compatible = CommonType.selectOrNull(compatibles, rules);
             agree &= polymorphism.compatible != null;
         }
         return agree ? polymorphism : null;
@@ -112,6 +117,6 @@ final class Polymorphism {
         if (known != null || part == null) {
             return known;
         }
-        return name.equals(ARRAY) ? SqlType.arrayOf(part) : RangeTypes.multirangeOf(part);
+        return name.equals(ARRAY) ? SqlType.arrayOf(part) : rules.multirangeOf(part);
     }
 }

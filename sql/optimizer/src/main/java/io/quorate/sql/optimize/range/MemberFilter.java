@@ -65,7 +65,7 @@ public final class MemberFilter {
                 each ->
                         each instanceof Expr.Subquery
                                 || each instanceof Expr.Correlated
-                                || (each instanceof Expr.Call call && needsSession(call.callee())));
+                                || Exprs.callsItself(each, MemberFilter::needsSession));
     }
 
     /// Whether [KnownValues] may be unable to compute a call. It has the time zone and the transaction's time, which is all

@@ -98,6 +98,12 @@ public sealed interface ObjectStatement extends Statement {
         }
     }
 
+    record CreateRange(
+            QualifiedName name, List<RoutineCommand.DefinitionOption> options, int position)
+            implements ObjectStatement {}
+
+    record OnOperators(OperatorCommand command, int position) implements ObjectStatement {}
+
     /// `CREATE TYPE t AS (a int, b text)`.
     record CreateComposite(
             QualifiedName name, List<TableExpression.ColumnType> attributes, int position)

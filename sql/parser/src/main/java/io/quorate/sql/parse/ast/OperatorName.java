@@ -12,4 +12,9 @@ public record OperatorName(List<String> schema, String symbol, int position) imp
     public OperatorName(String symbol, int position) {
         this(List.of(), symbol, position);
     }
+
+    /// The name with its schema, as messages show it.
+    public String text() {
+        return schema.isEmpty() ? symbol : String.join(".", schema) + "." + symbol;
+    }
 }

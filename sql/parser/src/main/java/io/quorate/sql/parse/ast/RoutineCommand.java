@@ -26,7 +26,7 @@ public sealed interface RoutineCommand {
             boolean orReplace,
             QualifiedName name,
             List<Parameter> parameters,
-            List<AggregateOption> options)
+            List<DefinitionOption> options)
             implements RoutineCommand {}
 
     /// An ALTER that changes attributes.
@@ -63,11 +63,15 @@ public sealed interface RoutineCommand {
     /// @param statements for `RETURN x` the query `SELECT x`
     record StandardBody(boolean isReturn, List<Statement> statements) {}
 
-    /// At most one of `type` and `text` is present.
+    /// An attribute of an aggregate, operator or range type. It has at most one kind of value.
     ///
     /// @param name of the option
     /// @param type the name of a type or of a function
-    record AggregateOption(Name name, @Nullable TypeName type, @Nullable String text) {}
+    record DefinitionOption(
+            Name name,
+            @Nullable TypeName type,
+            @Nullable OperatorName operator,
+            @Nullable String text) {}
 
     sealed interface Clause {}
 

@@ -96,7 +96,7 @@ public final class Names {
     }
 
     /// `pg_catalog.+`, as inside OPERATOR(…) and in operator classes.
-    OperatorName qualifiedOperator(int position) {
+    public OperatorName qualifiedOperator(int position) {
         List<String> schema = new ArrayList<>();
         while (tokens.peek().isColumnName()) {
             schema.add(tokens.next().text());
@@ -105,10 +105,14 @@ public final class Names {
         return bareOperator(schema, position);
     }
 
-    private OperatorName bareOperator(List<String> schema, int position) {
+    public boolean atBareOperator() {
         Token token = tokens.peek();
-        if (token.kind() != TokenKind.OPERATOR
-                && !(token.kind() == TokenKind.SYMBOL && SYMBOL_OPERATORS.contains(token.text()))) {
+        return token.kind() == TokenKind.OPERATOR
+                || (token.kind() == TokenKind.SYMBOL && SYMBOL_OPERATORS.contains(token.text()));
+    }
+
+    private OperatorName bareOperator(List<String> schema, int position) {
+        if (!atBareOperator()) {
             throw tokens.syntaxError();
         }
         return new OperatorName(schema, tokens.next().text(), position);

@@ -3,6 +3,7 @@ package io.quorate.sql.type.cast;
 import io.quorate.common.check.Check;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
+import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.ResourceLines;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeCategory;
@@ -56,16 +57,15 @@ public final class Casts {
         return findType(source, target, context) != null;
     }
 
-    /// As [#canCoerce(SqlType, SqlType, CastContext)] for a whole list. Whether the polymorphic
-    /// types of the list agree with each other is another question.
-    public static boolean canCoerce(
-            List<SqlType> sources, List<SqlType> targets, CastContext context) {
-        for (int i = 0; i < sources.size(); i++) {
-            if (!canCoerce(sources.get(i), targets.get(i), context)) {
-                return false;
-            }
-        }
-        return true;
+    /// The conversion of a user's cast WITH INOUT. It ignores the target's modifier.
+    public static Coercion inOut(SqlType source, SqlType target) {
+        return Coercions.inOut(source, target.withTypmod(Typmods.NONE));
+    }
+
+    /// As [#inOut], for each element of an array.
+    public static Coercion inOutOfElements(SqlType source, SqlType target) {
+        SqlType element = TypeText.elementOf(target).withTypmod(Typmods.NONE);
+        return new Coercions.OfElements(inOut(TypeText.elementOf(source), element), element);
     }
 
     /// Whether a value of `source` is as it stands one of `target` (PostgreSQL's
@@ -123,6 +123,10 @@ public final class Casts {
             SqlType to = TypeText.elementOf(target).withTypmod(Typmods.NONE);
             Coercion ofElement = findType(from, to, context);
             return ofElement == null ? null : new Coercions.OfElements(ofElement, to);
+        }
+        if (target.kind() == TypeKind.MULTIRANGE
+                && RangeTypes.elementOf(target).sameTypeAs(source)) {
+            return context == CastContext.EXPLICIT ? Coercions.between(source, target) : null;
         }
         boolean toString = target.category() == TypeCategory.STRING;
         boolean fromString = source.category() == TypeCategory.STRING;

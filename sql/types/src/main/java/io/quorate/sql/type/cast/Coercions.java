@@ -190,6 +190,12 @@ final class Coercions {
         };
     }
 
+    /// Converts through text. It counts as dependent on the session so that it is not pushed down: other nodes look up
+    /// casts by their types, among the built-in ones.
+    static Coercion inOut(SqlType source, SqlType target) {
+        return new ByFunction(true, new ByText(source, target)::apply);
+    }
+
     private static Coercion pure(Function<Object, @Nullable Object> function) {
         return new ByFunction(false, (value, format) -> function.apply(value));
     }

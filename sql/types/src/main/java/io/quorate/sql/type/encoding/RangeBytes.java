@@ -4,6 +4,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.type.RangeTypes;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeErrors;
 import io.quorate.sql.type.value.Multirange;
@@ -39,39 +40,41 @@ final class RangeBytes {
 
     private RangeBytes() {}
 
-    static void send(Range range, ByteWriter out) {
+    static void send(Range range, ByteWriter out, SessionFormat format) {
         out.putByte(flags(range));
         for (RangeBound bound : List.of(range.lower(), range.upper())) {
             if (bound.value() != null) {
                 int start = out.length();
                 out.putInt(0);
-                TypeBinary.encode(RangeTypes.elementOf(range.type()), bound.value(), out);
+                TypeBinary.encode(RangeTypes.elementOf(range.type()), bound.value(), out, format);
                 out.setInt(start, out.length() - start - 4);
             }
         }
     }
 
-    static void send(Multirange multirange, ByteWriter out) {
+    static void send(Multirange multirange, ByteWriter out, SessionFormat format) {
         out.putInt(multirange.ranges().size());
         for (Range range : multirange.ranges()) {
             int start = out.length();
             out.putInt(0);
-            send(range, out);
+            send(range, out, format);
             out.setInt(start, out.length() - start - 4);
         }
     }
 
-    static Range receive(SqlType type, ByteReader in) {
+    static Range receive(SqlType type, ByteReader in, SessionFormat format) {
         int flags = in.getByte();
         SqlType subtype = RangeTypes.elementOf(type);
-        Object lower = hasLower(flags) ? TypeBinary.decode(subtype, in.getRaw(in.getInt())) : null;
-        Object upper = hasUpper(flags) ? TypeBinary.decode(subtype, in.getRaw(in.getInt())) : null;
+        Object lower =
+                hasLower(flags) ? TypeBinary.decode(subtype, in.getRaw(in.getInt()), format) : null;
+        Object upper =
+                hasUpper(flags) ? TypeBinary.decode(subtype, in.getRaw(in.getInt()), format) : null;
         return (flags & EMPTY) != 0
                 ? Range.empty(type)
                 : Range.of(type, lowerOf(flags, lower), upperOf(flags, upper));
     }
 
-    static Multirange receiveSet(SqlType type, ByteReader in) {
+    static Multirange receiveSet(SqlType type, ByteReader in, SessionFormat format) {
         int count = in.getInt();
         if (count < 0 || count > in.remaining()) {
             throw TypeErrors.invalidBinary("invalid number of ranges: " + count);
@@ -79,7 +82,7 @@ final class RangeBytes {
         List<Range> ranges = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             ByteReader range = new ByteReader(in.getRaw(in.getInt()));
-            ranges.add(receive(RangeTypes.elementOf(type), range));
+            ranges.add(receive(RangeTypes.elementOf(type), range, format));
             range.expectEnd();
         }
         return Multirange.of(type, ranges);

@@ -89,8 +89,8 @@ public final class TypeBinary {
             }
             case ARRAY, VECTOR -> encodeArray((SqlArray) value, writer, format);
             case CUSTOM -> ValueForms.of(type).write(value, writer);
-            case RANGE -> RangeBytes.send((Range) value, writer);
-            case MULTIRANGE -> RangeBytes.send((Multirange) value, writer);
+            case RANGE -> RangeBytes.send((Range) value, writer, format);
+            case MULTIRANGE -> RangeBytes.send((Multirange) value, writer, format);
             case RECORD -> encodeRecord((List<?>) value, writer, format);
             case ENUM -> writer.putRaw(ByteSlice.utf8(TypeText.encode(type, value, format)));
             case PSEUDO -> throw noForm(type);
@@ -163,8 +163,8 @@ public final class TypeBinary {
             case ARRAY -> readArray(type, reader, format);
             case VECTOR -> readArray(type, reader, format);
             case CUSTOM -> ValueForms.of(type).read(reader);
-            case RANGE -> RangeBytes.receive(type, reader);
-            case MULTIRANGE -> RangeBytes.receiveSet(type, reader);
+            case RANGE -> RangeBytes.receive(type, reader, format);
+            case MULTIRANGE -> RangeBytes.receiveSet(type, reader, format);
             case RECORD ->
                     !type.hasKnownFields()
                             ? readRecord(reader, format)

@@ -186,7 +186,7 @@ public final class TypeText {
             return Long.toString(oid);
         }
         if (oid == 0) {
-            return "-";
+            return type.name().startsWith("regoper") ? "0" : "-";
         }
         String name = format.names().nameOf(type, oid);
         return name == null ? Long.toString(oid) : name;

@@ -20,7 +20,7 @@ public record Range(SqlType type, boolean isEmpty, RangeBound lower, RangeBound 
     /// 22000 where the lower bound is above the upper one.
     public static Range of(SqlType type, RangeBound lower, RangeBound upper) {
         Range range = between(type, lower, upper);
-        if (range.isEmpty || !isDiscrete(type)) {
+        if (range.isEmpty || !RangeTypes.isDiscrete(type)) {
             return range;
         }
         return between(
@@ -44,13 +44,6 @@ public record Range(SqlType type, boolean isEmpty, RangeBound lower, RangeBound 
         return order == 0 && !(lower.inclusive() && upper.inclusive())
                 ? empty(type)
                 : new Range(type, false, lower, upper);
-    }
-
-    private static boolean isDiscrete(SqlType type) {
-        return switch (RangeTypes.elementOf(type).kind()) {
-            case INT4, INT8, DATE -> true;
-            default -> false;
-        };
     }
 
     /// The same cut by way of the next value. No end has one, nor has an infinite date.
@@ -134,7 +127,9 @@ public record Range(SqlType type, boolean isEmpty, RangeBound lower, RangeBound 
         if (order == 0) {
             return end.inclusive() != start.inclusive();
         }
-        return order < 0 && isDiscrete(type) && of(type, end.turned(), start.turned()).isEmpty;
+        return order < 0
+                && RangeTypes.isDiscrete(type)
+                && of(type, end.turned(), start.turned()).isEmpty;
     }
 
     /// What is in both.
