@@ -79,10 +79,12 @@ class DumpTest {
         }
 
         /// Without the constraints of partitions, which say the same as PostgreSQL's in other words, and without
-        /// the type in which PostgreSQL's `btree_gist` stores an integer.
+        /// the types in which PostgreSQL's GiST stores integers and paths.
         String describe(String database) throws IOException, InterruptedException {
             return psql(database, "-f", DESCRIBE)
                     .replaceAll("Partition constraint: .*", "")
+                    .replace("ltree_gist|yes|path|plain|", "ltree|yes|path|extended|")
+                    .replace("ltree_gist|yes|others|plain|", "ltree[]|yes|others|extended|")
                     .replace("|gbtreekey8|", "|integer|");
         }
 
