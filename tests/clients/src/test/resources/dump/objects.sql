@@ -248,6 +248,11 @@ INSERT INTO labelled VALUES ('Crème', 'a=>"x\\y",b=>NULL'), ('other', '');
 CREATE VIEW similar_label AS SELECT sales.unaccent(l.name) AS plain, sales.akeys(l.labels) AS keys FROM labelled l
 WHERE l.name OPERATOR(sales.%) 'crèmes';
 
+CREATE VIEW zone_pair AS SELECT 1 AS a, '<b/>'::xml AS b;
+CREATE TABLE kept_pair (one zone_pair, many zone_pair[], body xml, answer information_schema.yes_or_no);
+INSERT INTO kept_pair SELECT p, ARRAY[p], p.b, 'NO' FROM zone_pair p;
+CREATE FUNCTION methods_for(zone_pair) RETURNS SETOF pg_am LANGUAGE sql AS 'TABLE pg_am';
+
 CREATE TEXT SEARCH CONFIGURATION "Odd Name".prose (COPY = french);
 ALTER TEXT SEARCH CONFIGURATION "Odd Name".prose ALTER MAPPING FOR word WITH sales.unaccent, german_stem;
 COMMENT ON TEXT SEARCH CONFIGURATION "Odd Name".prose IS 'Two languages';

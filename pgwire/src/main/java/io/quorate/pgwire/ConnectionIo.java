@@ -12,6 +12,7 @@ import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.memory.MemoryPool;
 import io.quorate.pgwire.message.FrontendMessage;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -20,6 +21,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// The two ends of a connection as its virtual thread sees them: messages to wait for, a buffer to
@@ -314,6 +317,15 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         if (isLost) {
             action.run();
         }
+    }
+
+    InetSocketAddress localAddress() {
+        return channel.localAddress();
+    }
+
+    @Nullable SSLSession tlsSession() {
+        SSLEngine engine = channel.tls();
+        return engine == null ? null : engine.getSession();
     }
 
     SocketAddress remoteAddress() {

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,6 +93,16 @@ final class PgConnection implements Client {
     @Override
     public @Nullable InetSocketAddress address() {
         return io.remoteAddress() instanceof InetSocketAddress address ? address : null;
+    }
+
+    @Override
+    public InetSocketAddress serverAddress() {
+        return io.localAddress();
+    }
+
+    @Override
+    public @Nullable SSLSession tls() {
+        return io.tlsSession();
     }
 
     @Override

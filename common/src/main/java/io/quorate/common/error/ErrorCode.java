@@ -151,6 +151,7 @@ public enum ErrorCode {
     TOO_MANY_ROWS("P0003", Retry.NEVER),
     ASSERT_FAILURE("P0004", Retry.NEVER),
     ERROR_IN_ASSIGNMENT("22005", Retry.NEVER),
+    INVALID_XML_CONTENT("2200N", Retry.NEVER),
     EXCLUSION_VIOLATION("23P01", Retry.NEVER);
 
     private final String sqlState;

@@ -87,6 +87,8 @@ public enum ClusterFeature {
     GIST_CLASSES(4, "a GiST index on this type"),
     STORE_LAG(4, "the lag of a store"),
     SUBSCRIPTIONS(4, "a subscription"),
+    RELATION_ROW_TYPES(4, "the row type of a view or catalog"),
+    SESSION_ENCRYPTION(4, "a report on the encryption of sessions"),
     ;
 
     private final int since;

@@ -9,6 +9,7 @@ import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.WindowFunction;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeCategory;
 import io.quorate.sql.type.Types;
@@ -81,7 +82,7 @@ A name that ends in `_total` is a counter, and a duration is a histogram.
     void typesAndFunctionsAreListed() throws IOException {
         Collection<Routine> routines = Functions.builtin().all();
         Stream<String> types =
-                Types.all().stream()
+                Stream.concat(Types.all().stream(), ExtensionTypes.ALL.stream())
                         .filter(type -> !type.isArray() && type.category() != TypeCategory.PSEUDO)
                         .filter(type -> type.category() != TypeCategory.UNKNOWN)
                         .map(SqlType::format)

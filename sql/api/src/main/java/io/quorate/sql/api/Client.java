@@ -3,6 +3,7 @@ package io.quorate.sql.api;
 import io.quorate.common.error.QuorateException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// Who a session is for.
@@ -21,6 +22,16 @@ public interface Client {
 
     /// Where it calls from; null where that is no address of the internet.
     @Nullable InetSocketAddress address();
+
+    /// The server's end of its connection; null if it has no connection of the PostgreSQL protocol.
+    default @Nullable InetSocketAddress serverAddress() {
+        return null;
+    }
+
+    /// The TLS session of that connection; null without encryption. From any thread.
+    default @Nullable SSLSession tls() {
+        return null;
+    }
 
     /// Whether this is the secret that it was given for cancel requests. From any thread.
     default boolean hasCancelKey(int key) {

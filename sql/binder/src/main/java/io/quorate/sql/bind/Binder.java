@@ -230,9 +230,7 @@ public final class Binder {
             reason.accept(found.reason());
             return null;
         }
-        return target.columns().stream()
-                .map(column -> column.value() instanceof Expr.ColumnRef)
-                .toList();
+        return target.assignable();
     }
 
     /// Whether its WITH holds a statement that changes rows.

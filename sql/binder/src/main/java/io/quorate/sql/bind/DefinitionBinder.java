@@ -9,10 +9,12 @@ import io.quorate.sql.algebra.CollatedValue;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.bind.dml.ViewTargets;
 import io.quorate.sql.bind.query.Domains;
 import io.quorate.sql.bind.query.ExpressionBinder;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.TableExpressions;
+import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.routine.RoutineLookup;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Binding;
@@ -25,9 +27,11 @@ import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.resolve.Functions;
@@ -233,6 +237,16 @@ public final class DefinitionBinder {
 
     public RoutineLookup routines() {
         return new RoutineLookup(functions, context);
+    }
+
+    /// Whether a change through a view can assign each of its columns; null if the view takes no such change.
+    ///
+    /// @param event null to disregard INSTEAD OF triggers
+    public @Nullable List<Boolean> assignableColumns(
+            ViewDescriptor view, TriggerDescriptor.@Nullable Event event) {
+        Target.Verb verb = event == null ? null : Target.Verb.valueOf(event.name());
+        Target target = new ViewTargets(binding(null)).find(view, verb, 0).target();
+        return target == null ? null : target.assignable();
     }
 
     /// A stored query, ready for the planner.

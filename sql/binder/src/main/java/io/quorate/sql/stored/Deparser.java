@@ -143,22 +143,15 @@ public final class Deparser {
     /// A user's type or domain, or an array of it, likewise.
     public static TypeName userType(
             long oid, boolean isArray, Schema schema, List<String> searchPath) {
-        TypeDescriptor type = schema.type(oid);
-        TableDescriptor table = schema.table(oid);
+        TypeDescriptor type = schema.typeOrRowType(oid);
         QualifiedName name = BoundSql.name(oid);
         if (type != null) {
             name =
                     name(
                             type.schema(),
                             type.name(),
-                            type.equals(schema.findType(null, type.name(), searchPath))
+                            type.equals(schema.findTypeOrRowType(null, type.name(), searchPath))
                                     && TypeNames.resolve(type.name(), List.of()) == null);
-        } else if (table != null) {
-            name =
-                    name(
-                            table.schema(),
-                            table.name(),
-                            schema.find(null, table.name(), searchPath) == table);
         }
         return new TypeName(
                 name, List.of(), isArray ? List.of(TypeName.UNBOUNDED) : List.of(), null, false, 0);

@@ -52,6 +52,10 @@ public final class Normalizer {
     }
 
     private Node visit(Node node) {
+        Expression call = resolution.attributeCalls.get(node);
+        if (call != null) {
+            return visit(call);
+        }
         if (node instanceof DataStatement.ConflictTarget && times != RereadTimes.NONE) {
             // It must match the constants of an index.
             return normalize(node, resolution, RereadTimes.NONE);

@@ -52,6 +52,7 @@ public final class Resolution {
     final Map<Node, List<Name>> joinColumns = new IdentityHashMap<>();
     final Map<Node, Integer> firstColumns = new IdentityHashMap<>();
     final Map<Node, Compound.Row> expandedRows = new IdentityHashMap<>();
+    final Map<Node, Expression> attributeCalls = new IdentityHashMap<>();
     final Map<Node, Parameter> parameters = new IdentityHashMap<>();
     final Map<Node, List<DataStatement.Target>> insertedColumns = new IdentityHashMap<>();
     final Map<Node, String> writtenColumns = new IdentityHashMap<>();
@@ -121,6 +122,11 @@ public final class Resolution {
         if (written.get(row) instanceof Compound.Row node) {
             rowTypes.put(node, type);
         }
+    }
+
+    /// `t.f` stands for a call, which `spelled` writes as `f(t.*)`.
+    public void attributeCall(Expression attribute, Expression spelled) {
+        attributeCalls.put(attribute, spelled);
     }
 
     /// The stars of a row were written out.

@@ -59,7 +59,7 @@ public final class Sources {
                         .anyMatch(column -> column.used() && !ids.contains(column.id()))) {
                     return false;
                 }
-            } else if (schema.type(source.oid()) == null
+            } else if (schema.typeOrRowType(source.oid()) == null
                     && schema.sequence(source.oid()) == null
                     && !(schema.find(source.schema(), source.name(), List.of())
                             instanceof SystemView)) {
@@ -144,7 +144,7 @@ public final class Sources {
     }
 
     private static List<SourceColumn> columnsIn(Schema schema, Source source) {
-        TypeDescriptor type = schema.type(source.oid());
+        TypeDescriptor type = schema.typeOrRowType(source.oid());
         return type == null
                 ? columns(relation(source, schema), _ -> false)
                 : type.type().fields().stream()

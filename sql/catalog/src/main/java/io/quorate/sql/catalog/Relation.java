@@ -1,6 +1,8 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.sql.catalog.part.RelationColumn;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.List;
 
 /// What can stand in FROM under a name of its own.
@@ -17,6 +19,23 @@ public sealed interface Relation permits TableDescriptor, TablePart, ViewDescrip
 
     /// The columns that users see, in order.
     List<? extends RelationColumn> columns();
+
+    /// The composite type of its rows, which has its oid and name. [Schema#rowTypeOf] tells whether SQL knows that type.
+    default TypeDescriptor.CompositeType rowType() {
+        List<SqlType.Field> fields = new ArrayList<>();
+        for (RelationColumn column : columns()) {
+            fields.add(new SqlType.Field(fields.size() + 1, column.name(), column.type()));
+        }
+        return new TypeDescriptor.CompositeType(
+                oid(),
+                oid() + TableDescriptor.ARRAY_OID_OFFSET,
+                schema(),
+                name(),
+                fields,
+                fields.size() + 1,
+                oid(),
+                List.of());
+    }
 
     /// The relation whose descriptor and locks cover this one: itself, or the table of a partition in shared storage.
     default Relation stored() {

@@ -13,8 +13,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The types that the oids in a [RoutineDescriptor] stand for. Besides those of columns, they may be `trigger` and the
-/// row types of views.
+/// The types that the oids in a [RoutineDescriptor] stand for. Besides those of columns, they may be `trigger`.
 public final class RoutineTypes {
     /// No value has this type, so it is only known as a routine's result.
     public static final SqlType TRIGGER =
@@ -25,20 +24,11 @@ public final class RoutineTypes {
     /// For a domain its base type. Throws UNDEFINED_OBJECT if the type was dropped.
     public static SqlType of(long oid, Schema schema) {
         SqlType type = oid == TRIGGER.oid() ? TRIGGER : schema.typeByOid((int) oid);
-        if (type != null) {
-            return type;
-        }
-        if (!(schema.relation(oid) instanceof ViewDescriptor view)) {
+        if (type == null) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
         }
-        List<SqlType.Field> fields = new ArrayList<>();
-        view.columns()
-                .forEach(column ->
-                        fields.add(
-                                new SqlType.Field(
-                                        fields.size() + 1, column.name(), column.type())));
-        return SqlType.compositeOf((int) oid, view.name(), 0, fields);
+        return type;
     }
 
     /// False for a temporary routine whose types have been dropped under it, by another session or at a commit.
@@ -105,13 +95,7 @@ public final class RoutineTypes {
             TypeDescriptor found = schema.findTypeOrRowType(null, type.name(), searchPath);
             return name(type.schema(), type.name(), found != null && found.oid() == oid);
         }
-        Relation view = schema.relation(oid);
-        return view == null
-                ? "???"
-                : name(
-                        view.schema(),
-                        view.name(),
-                        view.equals(schema.find(null, view.name(), searchPath)));
+        return "???";
     }
 
     private static String name(String schema, String name, boolean isVisible) {

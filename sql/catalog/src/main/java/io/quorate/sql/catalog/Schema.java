@@ -41,8 +41,10 @@ public final class Schema {
     private static final NamespaceDescriptor INITIAL_PUBLIC =
             new NamespaceDescriptor(PUBLIC_OID, PUBLIC);
 
+    private static final String INTERNAL = "quorate_internal";
+
     private static final Set<String> OWN_NAMESPACES =
-            Set.of(PG_CATALOG, "information_schema", "pg_toast", "quorate_internal");
+            Set.of(PG_CATALOG, InformationDomains.SCHEMA, "pg_toast", INTERNAL);
 
     private final Catalog catalog;
     private final long databaseOid;
@@ -60,6 +62,10 @@ public final class Schema {
         @Nullable SystemView find(String schema, String name);
 
         Collection<SystemView> all();
+
+        default @Nullable SystemView find(long oid) {
+            return all().stream().filter(view -> view.oid() == oid).findAny().orElse(null);
+        }
     }
 
     /// A foreign key and the table that has it.
@@ -415,25 +421,56 @@ public final class Schema {
         return null;
     }
 
-    /// The user's or extension's type of that oid.
+    /// As [#findType], or a domain of `information_schema`.
+    public @Nullable TypeDescriptor findTypeOrSystemDomain(
+            @Nullable String schema, String name, List<String> searchPath) {
+        TypeDescriptor type = findType(schema, name, searchPath);
+        return type == null && candidates(schema, searchPath).contains(InformationDomains.SCHEMA)
+                ? InformationDomains.named(name)
+                : type;
+    }
+
+    /// The type of that oid that a user, an extension or `information_schema` defines.
     public @Nullable TypeDescriptor type(long oid) {
+        TypeDescriptor domain = InformationDomains.owning(oid);
+        if (domain != null && domain.oid() == oid) {
+            return domain;
+        }
         TypeDescriptor provided = AvailableExtension.typeIn(this, type -> type.oid() == oid);
         return provided != null ? provided : byOid(objects.types(), oid);
     }
 
-    /// As [#type], or the row type of a table.
-    public @Nullable TypeDescriptor typeOrRowType(long oid) {
-        TableDescriptor table = table(oid);
-        return table == null ? type(oid) : table.rowType();
+    /// The row type of a relation. Sequences, partitions in shared storage and the views of `quorate_internal` have none.
+    public TypeDescriptor.@Nullable CompositeType rowTypeOf(@Nullable Relation relation) {
+        return switch (relation) {
+            case null -> null;
+            case TablePart _ -> null;
+            case TableDescriptor _, ViewDescriptor _ -> relation.rowType();
+            case SystemView view ->
+                    systemView(view.oid()) == null || view.schema().equals(INTERNAL)
+                            ? null
+                            : view.rowType();
+        };
     }
 
-    /// As [#findType], or else the row type of a table.
+    /// The row type of the relation with that oid.
+    public TypeDescriptor.@Nullable CompositeType rowType(long oid) {
+        Relation relation = table(oid);
+        relation = relation != null ? relation : byOid(objects.views(), oid);
+        return rowTypeOf(relation != null ? relation : systemView(oid));
+    }
+
+    /// As [#type], or the row type of a relation.
+    public @Nullable TypeDescriptor typeOrRowType(long oid) {
+        TypeDescriptor row = rowType(oid);
+        return row == null ? type(oid) : row;
+    }
+
+    /// As [#findTypeOrSystemDomain], or else the row type of a relation.
     public @Nullable TypeDescriptor findTypeOrRowType(
             @Nullable String schema, String name, List<String> searchPath) {
-        TypeDescriptor type = findType(schema, name, searchPath);
-        return type == null && find(schema, name, searchPath) instanceof TableDescriptor table
-                ? table.rowType()
-                : type;
+        TypeDescriptor type = findTypeOrSystemDomain(schema, name, searchPath);
+        return type == null ? rowTypeOf(find(schema, name, searchPath)) : type;
     }
 
     /// The user's type or row type whose arrays have that oid.
@@ -443,11 +480,9 @@ public final class Schema {
         if (provided != null) {
             return provided;
         }
-        TableDescriptor table = table(arrayOid - TableDescriptor.ARRAY_OID_OFFSET);
-        if (table != null) {
-            return table.rowType();
-        }
-        TypeDescriptor type = typeWithPart(arrayOid);
+        TypeDescriptor type = rowType(arrayOid - TableDescriptor.ARRAY_OID_OFFSET);
+        type = type != null ? type : InformationDomains.owning(arrayOid);
+        type = type != null ? type : typeWithPart(arrayOid);
         return type != null && type.arrayOid() == arrayOid ? type : null;
     }
 
@@ -738,6 +773,10 @@ public final class Schema {
     /// As [#referrersOf(CatalogObject)], for the descriptors of one class.
     public <V> List<V> referrersOf(CatalogObject object, Class<V> type) {
         return referrersOf(object).stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    public @Nullable SystemView systemView(long oid) {
+        return systemViews.find(oid);
     }
 
     public Collection<SystemView> systemViews() {

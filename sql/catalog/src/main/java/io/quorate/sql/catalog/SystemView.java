@@ -6,6 +6,8 @@ import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypedDatum;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -30,6 +32,19 @@ public record SystemView(
     @Override
     public String kind() {
         return "view";
+    }
+
+    /// Its rows as record values, for a function that returns them.
+    public List<List<TypedDatum>> records(SystemContext context) {
+        List<List<TypedDatum>> records = new ArrayList<>();
+        for (@Nullable Object[] row : rows.apply(context)) {
+            List<TypedDatum> fields = new ArrayList<>();
+            for (SystemColumn column : columns) {
+                fields.add(new TypedDatum(column.name(), column.type(), row[fields.size()]));
+            }
+            records.add(fields);
+        }
+        return records;
     }
 
     public record SystemColumn(String name, SqlType type, boolean notNull)
@@ -85,13 +100,14 @@ public record SystemView(
     /// A setting of the session, for `pg_settings`.
     ///
     /// @param startValue what RESET goes back to
+    /// @param context who may change it and when, in the words of `pg_settings`
     public record Setting(
             String name,
             String value,
             String defaultValue,
             String startValue,
             String description,
-            boolean changeable) {
+            String context) {
         public boolean isDefault() {
             return value.equals(defaultValue);
         }

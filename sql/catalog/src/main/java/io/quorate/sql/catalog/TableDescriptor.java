@@ -183,7 +183,7 @@ public record TableDescriptor(
         return all;
     }
 
-    /// The composite type of its rows.
+    @Override
     public TypeDescriptor.CompositeType rowType() {
         List<SqlType.Field> fields =
                 visibleColumns().stream()

@@ -1,6 +1,7 @@
 package io.quorate.sql.activity;
 
 import io.quorate.common.broadcast.Broadcast;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
@@ -65,7 +66,13 @@ public final class ClusterSessions {
         return new SessionWire.Reply(
                 true,
                 sessions,
-                ClusterFeature.REPLICATION_STATISTICS.isActive(env) ? walSenders : null);
+                ClusterFeature.REPLICATION_STATISTICS.isActive(env) ? walSenders : null,
+                ClusterFeature.SESSION_ENCRYPTION.isActive(env)
+                        ? sessions.stream()
+                                .map(each ->
+                                        Check.present(each.encryption(), "the session is local"))
+                                .toList()
+                        : null);
     }
 
     /// Of all nodes that answer.

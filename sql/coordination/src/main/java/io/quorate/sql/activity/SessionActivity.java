@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param query the running statement, or the last one; only its beginning where it is long
 /// @param progress of the index that it builds; null if none
 /// @param isWalSender whether it is a replication connection; [SessionWire.Reply] carries that
+/// @param encryption carried likewise; null if its node did not tell
 @OwnCodec
 public record SessionActivity(
         @Fixed int processId,
@@ -32,13 +33,24 @@ public record SessionActivity(
         State state,
         String query,
         @Nullable IndexProgress progress,
-        boolean isWalSender) {
+        boolean isWalSender,
+        @Nullable Encryption encryption) {
     static final Codec<SessionActivity> CODEC =
             Codecs.record(SessionActivity.class)
                     .with("address", Codecs.nullAs("", Codecs.of(String.class)))
-                    .without("isWalSender", false);
+                    .without("isWalSender", false)
+                    .without("encryption", null);
+
+    /// The TLS version and cipher suite of a connection.
+    public record Encryption(String protocol, String cipher) {
+        public static final Encryption NONE = new Encryption("", "");
+    }
 
     public SessionActivity asWalSender() {
+        return with(true, encryption);
+    }
+
+    SessionActivity with(boolean newIsWalSender, @Nullable Encryption newEncryption) {
         return new SessionActivity(
                 processId,
                 database,
@@ -53,7 +65,8 @@ public record SessionActivity(
                 state,
                 query,
                 progress,
-                true);
+                newIsWalSender,
+                newEncryption);
     }
 
     /// As PostgreSQL has them.

@@ -5,6 +5,8 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.codec.Tag;
 import io.quorate.common.env.Network.Service;
+import io.quorate.sql.activity.SessionActivity.Encryption;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,22 +37,30 @@ final class SessionWire {
     /// @param isFound whether there is the session that was meant
     /// @param sessions those of the node, where they were asked for
     /// @param walSenders the process ids of the replication connections among them; null before cluster version 4
+    /// @param encryptions one for each session; null before cluster version 4
     record Reply(
             boolean isFound,
             List<SessionActivity> sessions,
-            @Added(1) @Nullable List<Integer> walSenders) {
+            @Added(1) @Nullable List<Integer> walSenders,
+            @Added(2) @Nullable List<Encryption> encryptions) {
         Reply {
-            sessions =
-                    sessions.stream()
-                            .map(each ->
-                                    walSenders != null && walSenders.contains(each.processId())
-                                            ? each.asWalSender()
-                                            : each)
-                            .toList();
+            List<SessionActivity> complete = new ArrayList<>();
+            for (SessionActivity each : sessions) {
+                int index = complete.size();
+                complete.add(
+                        each.with(
+                                each.isWalSender()
+                                        || (walSenders != null
+                                                && walSenders.contains(each.processId())),
+                                encryptions != null && index < encryptions.size()
+                                        ? encryptions.get(index)
+                                        : each.encryption()));
+            }
+            sessions = List.copyOf(complete);
         }
 
         Reply(boolean isFound, List<SessionActivity> sessions) {
-            this(isFound, sessions, null);
+            this(isFound, sessions, null, null);
         }
     }
 }

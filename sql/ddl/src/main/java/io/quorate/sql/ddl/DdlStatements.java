@@ -32,6 +32,7 @@ import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.ddl.type.RowTypeUsers;
+import io.quorate.sql.ddl.type.RowTypeVersions;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.RoleStatement;
@@ -118,6 +119,7 @@ public final class DdlStatements {
                                     "this statement in CREATE SCHEMA", statement.position());
                 };
         adopt.run();
+        RowTypeVersions.check(before, session.changes().known(), session.clusterVersion());
         StandardBodies.keepMeaning(before, session);
         PublicationUpkeep.after(statement, before, session);
         return tag;

@@ -36,6 +36,7 @@ import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.type.ObjectNames;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -70,6 +71,7 @@ final class SessionParts implements AutoCloseable {
         notices = new NoticeQueue(memory.state());
         DatabaseDescriptor database = services.schemas().catalog().database(login.database());
         DatabaseLocale locale = database == null ? DatabaseLocale.C : database.locale();
+        InetSocketAddress server = login.client().serverAddress();
         Settings settings =
                 new Settings(
                         Map.of(
@@ -77,6 +79,8 @@ final class SessionParts implements AutoCloseable {
                                 locale.collate(),
                                 "lc_ctype",
                                 locale.ctype(),
+                                "port",
+                                Integer.toString(server == null ? 0 : server.getPort()),
                                 "max_connections",
                                 Integer.toString(services.limits().connectionsMax()),
                                 "superuser_reserved_connections",

@@ -19,6 +19,7 @@ import io.quorate.sql.system.pgcatalog.CatalogNames;
 import io.quorate.sql.system.pgcatalog.CollationFamily;
 import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.pgcatalog.Descriptions;
+import io.quorate.sql.system.pgcatalog.IndexProperties;
 import io.quorate.sql.system.pgcatalog.ObjectIdentities;
 import io.quorate.sql.system.pgcatalog.ObjectIndex;
 import io.quorate.sql.system.pgcatalog.OperatorNames;
@@ -93,6 +94,22 @@ record Answers(CatalogNames names, Definitions definitions) {
                     names.routines()
                             .arguments(
                                     oid(arguments), function.equals("pg_get_function_arguments"));
+            case "pg_relation_is_updatable" ->
+                    new Updatability(definitions, oid(arguments), (Boolean) present(arguments, 1))
+                            .commands();
+            case "pg_column_is_updatable" ->
+                    new Updatability(definitions, oid(arguments), (Boolean) present(arguments, 2))
+                            .ofColumn(number(arguments, 1));
+            case "pg_indexam_has_property" ->
+                    IndexProperties.ofMethod(oid(arguments), text(arguments, 1));
+            case "pg_index_has_property" ->
+                    IndexProperties.ofIndex(names.objects(), oid(arguments), text(arguments, 1));
+            case "pg_index_column_has_property" ->
+                    IndexProperties.ofColumn(
+                            names.objects(),
+                            oid(arguments),
+                            (int) number(arguments, 1),
+                            text(arguments, 2));
             case "pg_relation_is_publishable" ->
                     PublicationCatalogs.isPublishable(names.schema(), oid(arguments));
             case "pg_get_publication_tables" ->

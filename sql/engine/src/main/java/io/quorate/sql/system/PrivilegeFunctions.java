@@ -95,6 +95,7 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
             }
             case "type" -> onType(who, oid(SqlType.REGTYPE, object), wanted);
             case "function" -> onRoutine(who, oid(SqlType.REGPROCEDURE, object), wanted);
+            case "parameter" -> onParameter(who, wanted);
             // Languages and tablespaces are all built in.
 
             case "language" -> onBuiltIn(who, Set.of(Right.USAGE), Right.USAGE, wanted);
@@ -158,12 +159,7 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
 
     private @Nullable Relation relation(long oid) {
         Relation own = schema.relation(oid);
-        return own != null
-                ? own
-                : schema.systemViews().stream()
-                        .filter(view -> view.oid() == oid)
-                        .findAny()
-                        .orElse(null);
+        return own != null ? own : schema.systemView(oid);
     }
 
     private @Nullable Boolean onSchema(Principal who, Object named, String wanted) {
@@ -207,6 +203,16 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
         return names.nameOf(SqlType.REGTYPE, oid) == null
                 ? null
                 : (Boolean) onBuiltIn(who, Kind.TYPE.rights(), Right.USAGE, wanted);
+    }
+
+    /// No privilege on a parameter can be granted, so only superusers have any.
+    private static boolean onParameter(Principal who, String wanted) {
+        for (String written : wanted.split(",", -1)) {
+            if (!written.strip().matches("(?i)(SET|ALTER SYSTEM)(" + GRANT_OPTION + ")?")) {
+                throw unrecognized(written);
+            }
+        }
+        return who.isSuperuser();
     }
 
     private static boolean on(Principal who, Securable object, String wanted) {

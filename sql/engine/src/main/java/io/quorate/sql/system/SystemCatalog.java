@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.session.service.CatalogFunctions;
 import io.quorate.sql.system.cluster.ClusterFamily;
+import io.quorate.sql.system.cluster.ConnectionFamily;
 import io.quorate.sql.system.cluster.LockFamily;
 import io.quorate.sql.system.cluster.TimeZoneFamily;
 import io.quorate.sql.system.informationschema.InformationColumns;
@@ -54,6 +55,7 @@ import org.jspecify.annotations.Nullable;
 /// the family.
 public final class SystemCatalog {
     private final Map<String, SystemView> views = new TreeMap<>();
+    private final Map<Long, SystemView> viewsByOid = new TreeMap<>();
     private final RoutineNames routines;
 
     private final Binder binder;
@@ -106,6 +108,7 @@ public final class SystemCatalog {
         CollationFamily.register(contents);
         new RoutineFamily(functions).register(contents);
         new ClusterFamily().register(contents);
+        ConnectionFamily.register(contents);
         LockFamily.register(contents);
         UsageFamily.register(contents);
         SequenceFamily.register(contents);
@@ -131,6 +134,7 @@ public final class SystemCatalog {
 
     private void add(SystemView view) {
         views.put(view.schema() + "." + view.name(), view);
+        viewsByOid.put(view.oid(), view);
     }
 
     public Schema.SystemViews views() {
@@ -138,6 +142,11 @@ public final class SystemCatalog {
             @Override
             public @Nullable SystemView find(String schema, String name) {
                 return views.get(schema + "." + name);
+            }
+
+            @Override
+            public @Nullable SystemView find(long oid) {
+                return viewsByOid.get(oid);
             }
 
             @Override

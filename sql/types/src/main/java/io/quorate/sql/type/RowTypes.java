@@ -119,7 +119,27 @@ public final class RowTypes {
                             List.of(
                                     new Field("name", SqlType.NAME),
                                     new Field("default_version", SqlType.TEXT),
-                                    new Field("comment", SqlType.TEXT))));
+                                    new Field("comment", SqlType.TEXT))),
+                    new Anonymous(
+                            "setting",
+                            List.of(
+                                    new Field("name", SqlType.TEXT),
+                                    new Field("setting", SqlType.TEXT),
+                                    new Field("unit", SqlType.TEXT),
+                                    new Field("category", SqlType.TEXT),
+                                    new Field("short_desc", SqlType.TEXT),
+                                    new Field("extra_desc", SqlType.TEXT),
+                                    new Field("context", SqlType.TEXT),
+                                    new Field("vartype", SqlType.TEXT),
+                                    new Field("source", SqlType.TEXT),
+                                    new Field("min_val", SqlType.TEXT),
+                                    new Field("max_val", SqlType.TEXT),
+                                    new Field("enumvals", SqlType.TEXT_ARRAY),
+                                    new Field("boot_val", SqlType.TEXT),
+                                    new Field("reset_val", SqlType.TEXT),
+                                    new Field("sourcefile", SqlType.TEXT),
+                                    new Field("sourceline", SqlType.INT4),
+                                    new Field("pending_restart", SqlType.BOOL))));
 
     private static final Map<Integer, List<Field>> FIELDS =
             Map.of(

@@ -133,6 +133,7 @@ public record SqlType(
             base(3220, "pg_lsn", TypeKind.UNSIGNED8, TypeCategory.USER, 8, 3221);
 
     public static final SqlType JSON = base(114, "json", TypeKind.JSON, TypeCategory.USER, -1, 199);
+    public static final SqlType XML = base(142, "xml", TypeKind.CUSTOM, TypeCategory.USER, -1, 143);
     public static final SqlType JSONB =
             base(3802, "jsonb", TypeKind.JSONB, TypeCategory.USER, -1, 3807);
 

@@ -91,6 +91,7 @@ public final class Types {
                         SqlType.CID,
                         SqlType.OIDVECTOR,
                         SqlType.JSON,
+                        SqlType.XML,
                         SqlType.PG_NODE_TREE,
                         SqlType.FLOAT4,
                         SqlType.FLOAT8,

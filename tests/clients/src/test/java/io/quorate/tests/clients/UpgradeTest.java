@@ -151,6 +151,7 @@ class UpgradeTest {
         try (LocalCluster cluster = start(data);
                 Connection connection = connect(cluster, 0)) {
             servesThirdFixture(cluster);
+            viewsHaveRowTypes(connection);
             alters(connection);
             checksTables(connection);
         }
@@ -276,6 +277,22 @@ class UpgradeTest {
                         .isThrownBy(() -> connect(cluster, 2, login))
                         .extracting(SQLException::getSQLState)
                         .isEqualTo(sqlState));
+    }
+
+    private static void viewsHaveRowTypes(Connection connection) throws SQLException {
+        List<String> views =
+                query(
+                        connection,
+                        "SELECT reltype::regtype FROM pg_class WHERE relkind = 'v' AND oid >= 16384");
+        assertThat(views).isNotEmpty();
+        for (String view : views) {
+            assertThat(
+                            query(
+                                    connection,
+                                    "SELECT (whole::text::%s).* FROM %s whole"
+                                            .formatted(view, view)))
+                    .containsExactlyInAnyOrderElementsOf(query(connection, "TABLE " + view));
+        }
     }
 
     private static void checksTables(Connection connection) throws SQLException {

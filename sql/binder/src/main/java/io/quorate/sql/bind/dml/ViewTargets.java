@@ -57,7 +57,8 @@ public final class ViewTargets {
         return find(view, null, position);
     }
 
-    private Found find(ViewDescriptor view, Target.@Nullable Verb verb, int position) {
+    /// @param verb null to disregard triggers
+    public Found find(ViewDescriptor view, Target.@Nullable Verb verb, int position) {
         if (verb != null && view.hasInsteadTrigger(TriggerDescriptor.Event.valueOf(verb.event))) {
             return new Found(Target.ofTrigger(view, outputsOf(view, position)), null, "");
         }

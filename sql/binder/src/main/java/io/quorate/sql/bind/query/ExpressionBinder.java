@@ -357,7 +357,10 @@ public final class ExpressionBinder {
         int position = reference.position();
         Scope.Column column = lookup(reference);
         if (column == null) {
-            Expr row = parts.size() == 1 ? rows.wholeRow(parts.getFirst(), reference) : null;
+            Expr row =
+                    parts.size() == 1
+                            ? rows.wholeRow(parts.getFirst(), reference)
+                            : new AttributeCalls(this).ofTable(reference);
             if (row != null) {
                 return row;
             }

@@ -28,6 +28,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.PolicyDescriptor.Command;
@@ -304,13 +305,16 @@ public final class FromBinder {
                             bound.columns().get(i).declared()));
         }
         TableExpression.TableAlias alias = reference.alias();
-        return named(
+        Item item =
+                named(
                         new BoundRel(
                                 view.isSecurityBarrier() ? fenced(bound.rel()) : bound.rel(),
                                 columns),
                         view.name(),
                         alias,
-                        alias == null ? view.schema() : null)
+                        alias == null ? view.schema() : null);
+        Scope.Table names = item.tables().getFirst();
+        return item.withNames(List.of(names.withRowType(rowTypeOf(view, names))), item.columns())
                 .withLocks(derived.locks());
     }
 
@@ -420,16 +424,24 @@ public final class FromBinder {
         return new Item(
                 item.rel(),
                 item.tables().stream()
-                        .map(each -> each.withHidden(hidden).withRowType(rowTypeOf(relation)))
+                        .map(each -> each.withHidden(hidden).withRowType(rowTypeOf(relation, each)))
                         .toList(),
                 item.columns());
     }
 
-    /// Of relations, only permanent tables have a type in the catalog.
-    private static SqlType rowTypeOf(Relation relation) {
-        return relation instanceof TableDescriptor table && !Schema.isTemporary(table.schema())
-                ? table.rowType().type()
-                : SqlType.RECORD;
+    /// The type of a relation's whole row. It is `record` for a temporary relation, and for a view to whose columns an
+    /// older release gave other types.
+    private SqlType rowTypeOf(Relation relation, Scope.Table names) {
+        TypeDescriptor.CompositeType row = binding.context().schema().rowTypeOf(relation);
+        if (row == null || Schema.isTemporary(relation.schema())) {
+            return SqlType.RECORD;
+        }
+        for (int i = 0; i < row.fields().size(); i++) {
+            if (!row.fields().get(i).type().sameTypeAs(names.row().get(i).expr().type())) {
+                return SqlType.RECORD;
+            }
+        }
+        return row.type();
     }
 
     /// Rows under the names of a relation, whose columns are computed from them.
@@ -470,6 +482,7 @@ public final class FromBinder {
                 rel,
                 List.of(
                         new Scope.Table(table.alias(), table.schema(), columns, keyed, keySlot)
+                                .withRowType(rowTypeOf(relation, table))
                                 .withHidden(
                                         relation instanceof TablePart part
                                                 ? Partitions.hiddenOf(

@@ -1,6 +1,7 @@
 package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
@@ -241,7 +242,13 @@ final class RowBinder {
                         declared.fields().isEmpty()
                                 ? declared.fieldsOf(value.type(), binding.context().schema())
                                 : declared.fields();
-                value = FieldAccess.of(value, declared, name, field.position());
+                try {
+                    value = FieldAccess.of(value, declared, name, field.position());
+                } catch (QuorateException noField) {
+                    int index = indirection.accessors().size() - rest.size();
+                    return new AttributeCalls(expressions)
+                            .ofValue(indirection, index, name, noField);
+                }
                 declared =
                         fields.stream()
                                 .filter(each -> each.name().equals(name))

@@ -182,6 +182,11 @@ public record Target(
                 conditions.subList(0, belowBarrier).stream().map(BoundCheck::condition).toList());
     }
 
+    /// Whether each column that can be named is one of the table, and so can be assigned.
+    public List<Boolean> assignable() {
+        return columns.stream().map(column -> column.value() instanceof Expr.ColumnRef).toList();
+    }
+
     /// The number by which privileges know a column that can be named.
     public int number(int ordinal) {
         return named == table ? table.visibleColumns().get(ordinal).id() : ordinal + 1;

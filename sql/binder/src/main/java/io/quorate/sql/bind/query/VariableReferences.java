@@ -70,7 +70,7 @@ final class VariableReferences {
         if (variables.precedence() == Variables.Precedence.VARIABLE) {
             return columnOf(reference.last(), recorded(reference, variable));
         }
-        Scope.Column column = columnIfAny(columns);
+        Scope.Column column = columns.get();
         if (column == null && (name.size() > 1 || !isTable(name, reference.position()))) {
             return columnOf(reference.last(), recorded(reference, variable));
         }
@@ -78,18 +78,6 @@ final class VariableReferences {
             throw ambiguous(String.join(".", name), reference.position());
         }
         return column;
-    }
-
-    /// A table that has the name of a record variable need not have its fields.
-    private static Scope.@Nullable Column columnIfAny(Supplier<Scope.@Nullable Column> columns) {
-        try {
-            return columns.get();
-        } catch (QuorateException error) {
-            if (error.code() != ErrorCode.UNDEFINED_COLUMN) {
-                throw error;
-            }
-            return null;
-        }
     }
 
     /// `variable.*` as one value; null if it means a table or nothing.

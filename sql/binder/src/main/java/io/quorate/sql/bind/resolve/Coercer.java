@@ -277,7 +277,7 @@ public final class Coercer {
                 : CommonType.selectOrNull(types.stream().map(this::withoutRowType).toList(), casts);
     }
 
-    /// Resolves a function or operator. If none takes the arguments, tables' rows count as anonymous records,
+    /// Resolves a function or operator. If none takes the arguments, relations' rows count as anonymous records,
     /// as they did in older releases and still must in their views.
     public <T> T resolved(
             List<SqlType> arguments, Function<List<SqlType>, T> resolution, int position) {
@@ -299,7 +299,7 @@ public final class Coercer {
 
     private SqlType withoutRowType(SqlType type) {
         SqlType own = Objects.requireNonNullElse(type.element(), type);
-        if (!own.hasKnownFields() || binding.context().schema().table(own.oid()) == null) {
+        if (!own.hasKnownFields() || binding.context().schema().rowType(own.oid()) == null) {
             return type;
         }
         return type.isArray()

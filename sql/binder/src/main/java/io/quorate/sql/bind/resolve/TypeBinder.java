@@ -5,7 +5,6 @@ import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineTypes;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.ast.Expression;
@@ -38,7 +37,7 @@ public final class TypeBinder {
         return builtIn
                 ? null
                 : context.schema()
-                        .findType(
+                        .findTypeOrSystemDomain(
                                 qualifier.isEmpty() ? null : qualifier.getLast(),
                                 name.name().last(),
                                 context.searchPath());
@@ -82,7 +81,7 @@ public final class TypeBinder {
         return type;
     }
 
-    /// The type of a table's rows, which goes by the table's name and oid.
+    /// The type of a relation's rows, which goes by the relation's name and oid.
     private static @Nullable SqlType rowType(TypeName name, BindContext context) {
         int oid = BoundSql.id(name.name());
         if (oid >= 0) {
@@ -95,9 +94,8 @@ public final class TypeBinder {
                                 qualifier.isEmpty() ? null : qualifier.getLast(),
                                 name.name().last(),
                                 context.searchPath());
-        return relation instanceof TableDescriptor
-                ? RoutineTypes.of(relation.oid(), context.schema())
-                : null;
+        TypeDescriptor row = context.schema().rowTypeOf(relation);
+        return row == null ? null : row.type();
     }
 
     /// The grammar calls the keyword CHAR bpchar, so a type named char is the catalogs' `"char"`.

@@ -16,7 +16,6 @@ import io.quorate.sql.catalog.RoutineDescriptor.Kind;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
-import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.function.Routine;
@@ -31,7 +30,6 @@ import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeNames;
 import io.quorate.sql.type.cast.Casts;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,12 +73,7 @@ public final class RoutineLookup {
         if (made != null && !type.isArray()) {
             return made.oid();
         }
-        if (!type.isArray()
-                && TypeNames.resolve(name.last(), List.of()) == null
-                && schema.find(schemaOf(name), name.last(), context.searchPath())
-                        instanceof ViewDescriptor view) {
-            return view.oid();
-        }
+
         SqlType resolved =
                 TypeBinder.resolve(
                         new TypeName(

@@ -205,7 +205,7 @@ public record Scope(
         return captured(outer.find(name, position));
     }
 
-    /// The column of a table; null if the table is not visible.
+    /// The column of a table; null if the table is not visible or lacks it.
     public @Nullable Column find(@Nullable String schema, String alias, String name, int position) {
         Table table = findHere(schema, alias, position);
         if (table != null) {
@@ -253,18 +253,9 @@ public record Scope(
         return found;
     }
 
-    private static Column columnOf(Table table, String name, int position) {
+    private static @Nullable Column columnOf(Table table, String name, int position) {
         Column found = only(table.columns(), name, position);
-        if (found == null) {
-            found = only(table.hidden(), name, position);
-        }
-        if (found == null) {
-            throw Errors.error(
-                    ErrorCode.UNDEFINED_COLUMN,
-                    "column " + table.alias() + "." + name + " does not exist",
-                    position);
-        }
-        return found;
+        return found != null ? found : only(table.hidden(), name, position);
     }
 
     private static @Nullable Column only(List<Column> columns, String name, int position) {

@@ -109,6 +109,9 @@ public final class DescriptorCodec {
     /// The first oid of users' objects.
     private static final int USER_OIDS = 16_384;
 
+    /// Replaces the modifier of a system relation's row type, which is written like a user's type despite its oid.
+    private static final int SYSTEM_ROW_TYPE = -2;
+
     /// From this version on tables have foreign keys.
     private static final int FOREIGN_KEYS_SINCE = 2;
 
@@ -581,8 +584,9 @@ public final class DescriptorCodec {
     /// read without the other descriptors.
     public static void writeType(SqlType type, ByteWriter out) {
         out.putInt(type.oid());
-        out.putInt(type.typmod());
-        if (type.oid() >= USER_OIDS) {
+        boolean isSystemRow = type.oid() < USER_OIDS && Types.byOid(type.oid()) == null;
+        out.putInt(isSystemRow ? SYSTEM_ROW_TYPE : type.typmod());
+        if (isSystemRow || type.oid() >= USER_OIDS) {
             SqlType element = type.isArray() ? type.element() : null;
             SqlType itself = element == null ? type : element;
             boolean isComposite = itself.kind() == TypeKind.RECORD;
@@ -615,7 +619,7 @@ public final class DescriptorCodec {
     public static SqlType readType(ByteReader in) {
         int oid = in.getInt();
         int typmod = in.getInt();
-        if (oid >= USER_OIDS) {
+        if (oid >= USER_OIDS || typmod == SYSTEM_ROW_TYPE) {
             int kind = in.getByte();
             int ownOid = in.getInt();
             String name = in.getString();

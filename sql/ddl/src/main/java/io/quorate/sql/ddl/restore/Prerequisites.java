@@ -313,12 +313,13 @@ final class Prerequisites {
         if (need.column() != 0 && !hasColumn(now, relation, need.column())) {
             throw changed(relation.kind(), relation.name());
         }
-        if (relation instanceof TableDescriptor table && storedTypes.contains(table.oid())) {
-            if (!(now instanceof TableDescriptor successor)) {
+        if (storedTypes.contains(relation.oid())) {
+            TypeDescriptor successor = live.rowTypeOf(now);
+            if (successor == null) {
                 throw changed(relation.kind(), relation.name());
             }
-            if (liveTypes.put(table.rowType(), successor.rowType()) == null) {
-                addNeedsOf(table.rowType(), false);
+            if (liveTypes.put(relation.rowType(), successor) == null) {
+                addNeedsOf(relation.rowType(), false);
             }
         }
     }

@@ -2,8 +2,10 @@ package io.quorate.sql.ddl.type;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
@@ -12,17 +14,29 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.type.SqlType;
 
-/// Keeps the columns, attributes and domains whose type is a table's row type in step with that table.
+/// Keeps the columns, attributes and domains whose type is a relation's row type in step with that relation.
 public final class RowTypeUsers {
     private RowTypeUsers() {}
 
-    /// Runs after a statement that may have changed tables.
+    /// Runs after a statement that may have changed tables or views.
     ///
     /// @param before the schema as the statement found it
     public static void update(Schema before, DdlSession session) {
         Schema after = session.changes().known();
         if (after == before) {
             return;
+        }
+
+        for (Change<Long, ViewDescriptor> change :
+                after.objects().views().changesSince(before.objects().views())) {
+            ViewDescriptor old = change.before();
+            ViewDescriptor now = change.after();
+            if (old != null
+                    && now != null
+                    && !old.rowType().type().equals(now.rowType().type())
+                    && isEmbedded(old, after)) {
+                follow(old.asTable(), now.asTable(), session);
+            }
         }
         for (Change<Long, TableDescriptor> change :
                 after.objects().tables().changesSince(before.objects().tables())) {
@@ -32,8 +46,7 @@ public final class RowTypeUsers {
                     || (now != null
                             && old.rowType().type().equals(now.rowType().type())
                             && !changesOrder(old, now, session.changes().known()))
-                    || after.referrersOf(old).stream()
-                            .noneMatch(user -> EmbeddedTypes.in(user).contains(old.oid()))) {
+                    || !isEmbedded(old, after)) {
                 continue;
             }
             if (now == null) {
@@ -41,6 +54,11 @@ public final class RowTypeUsers {
             }
             follow(old, now, session);
         }
+    }
+
+    private static boolean isEmbedded(CatalogObject relation, Schema schema) {
+        return schema.referrersOf(relation).stream()
+                .anyMatch(user -> EmbeddedTypes.in(user).contains(relation.oid()));
     }
 
     private static void follow(TableDescriptor old, TableDescriptor now, DdlSession session) {

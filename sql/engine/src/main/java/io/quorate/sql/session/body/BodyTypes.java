@@ -8,9 +8,7 @@ import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.nested.BodyType;
@@ -40,7 +38,7 @@ final class BodyTypes {
                 && !name.isArray()
                 && TypeNames.resolve(written.last(), List.of()) == null
                 && relation != null
-                && !(relation instanceof TableDescriptor)) {
+                && context.schema().rowTypeOf(relation) == null) {
             return row(session, written);
         }
         return BodyType.of(
@@ -74,10 +72,8 @@ final class BodyTypes {
                     OutputColumn.computed(column.name(), column.type())
                             .withDeclared(DeclaredType.of(column)));
         }
-        SqlType type =
-                relation instanceof TableDescriptor
-                        ? RoutineTypes.of(relation.oid(), schema)
-                        : SqlType.RECORD;
+        TypeDescriptor rowType = schema.rowTypeOf(relation);
+        SqlType type = rowType == null ? SqlType.RECORD : rowType.type();
         return new BodyType(type, 0, List.copyOf(fields));
     }
 

@@ -27,7 +27,9 @@ public final class RowBytes {
     static boolean supports(SqlType type) {
         return switch (type.kind()) {
             case PSEUDO -> false;
-            case RECORD -> type.hasKnownFields();
+            case RECORD ->
+                    type.hasKnownFields()
+                            && type.fields().stream().allMatch(field -> supports(field.type()));
             case ARRAY -> type.element() != null && supports(type.element());
             default -> true;
         };

@@ -3,6 +3,7 @@ package io.quorate.sql.session.runner;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
+import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.session.replication.SlotFunctions;
@@ -40,17 +41,13 @@ public final class CatalogCalls {
             @Nullable Object[] arguments,
             Schema schema,
             InternalTransaction transaction) {
-        InetSocketAddress peer = session.login().client().address();
+        Client client = session.login().client();
         return switch (function) {
             case "quorate_txn_status" -> outcomeOf(String.valueOf(arguments[0]));
-            case "inet_client_addr" ->
-                    peer != null
-                            ? TypeText.decode(
-                                    NetworkTypes.INET,
-                                    peer.getAddress().getHostAddress().split("%", 2)[0],
-                                    session.format())
-                            : null;
-            case "inet_client_port" -> peer != null ? Long.valueOf(peer.getPort()) : null;
+            case "inet_client_addr" -> hostOf(client.address());
+            case "inet_client_port" -> portOf(client.address());
+            case "inet_server_addr" -> hostOf(client.serverAddress());
+            case "inet_server_port" -> portOf(client.serverAddress());
             case "pg_current_wal_lsn" -> services.changeLog().current();
             case "pg_logical_emit_message" -> slots.emit(arguments);
             case "pg_create_logical_replication_slot",
@@ -96,6 +93,19 @@ public final class CatalogCalls {
                     new Interval(0, 0, session.transactions().active().readLagNanos() / 1_000);
             default -> overCatalog(function, arguments, schema);
         };
+    }
+
+    private @Nullable Object hostOf(@Nullable InetSocketAddress address) {
+        return address == null
+                ? null
+                : TypeText.decode(
+                        NetworkTypes.INET,
+                        address.getAddress().getHostAddress().split("%", 2)[0],
+                        session.format());
+    }
+
+    private static @Nullable Long portOf(@Nullable InetSocketAddress address) {
+        return address == null ? null : Long.valueOf(address.getPort());
     }
 
     private void requireSuperuser(String function) {

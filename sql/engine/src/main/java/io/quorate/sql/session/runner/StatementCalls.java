@@ -5,6 +5,7 @@ import io.quorate.common.env.RandomSource;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.function.CallContext;
@@ -352,6 +353,11 @@ record StatementCalls(
             return (long) functions.triggers().depth();
         }
         requireGateway();
+        if (function.equals("pg_show_all_settings")
+                && schema.find(Schema.PG_CATALOG, "pg_settings", List.of())
+                        instanceof SystemView view) {
+            return view.records(functions.systemViews().apply(schema)).iterator();
+        }
         if (function.equals("pg_sequence_last_value") && arguments[0] instanceof Long oid) {
             return functions.sequences().lastOfAnySession(schema, oid);
         }

@@ -424,8 +424,15 @@ public final class Settings {
                                 each.defaultValue(),
                                 resetValue(key),
                                 each.description(),
-                                each.effect() != Effect.READ_ONLY)));
+                                contextOf(key, each))));
         return listed;
+    }
+
+    private static String contextOf(String key, SettingDefinition definition) {
+        if (definition.effect() == Effect.READ_ONLY) {
+            return "internal";
+        }
+        return key.equals(REPLICATION_ROLE) || key.equals(TEMP_FILE_LIMIT) ? "superuser" : "user";
     }
 
     /// Grows with every change, so that derived values can be cached.

@@ -4,6 +4,7 @@ import io.quorate.common.env.Clock;
 import io.quorate.common.env.Demotion;
 import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.activity.SessionActivity;
+import io.quorate.sql.activity.SessionActivity.Encryption;
 import io.quorate.sql.activity.SessionActivity.State;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Session.TransactionStatus;
@@ -12,6 +13,7 @@ import io.quorate.sql.session.service.Cancels;
 import io.quorate.sql.session.setting.Settings;
 import java.net.InetSocketAddress;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// What a session does and since when. Its own thread records it, others read it, and `statement_timeout` counts from it.
@@ -126,6 +128,7 @@ public final class Activity {
         Moment now = moment;
         long nowNanos = clock.nanos();
         InetSocketAddress address = client.address();
+        SSLSession tls = client.tls();
 
         return new SessionActivity(
                 processId,
@@ -141,7 +144,10 @@ public final class Activity {
                 now.state(),
                 PasswordText.redacted(now.query()),
                 progress,
-                false);
+                false,
+                tls == null
+                        ? Encryption.NONE
+                        : new Encryption(tls.getProtocol(), tls.getCipherSuite()));
     }
 
     private static long micros(@Nullable Long nanos, long nowNanos, long nowMicros) {

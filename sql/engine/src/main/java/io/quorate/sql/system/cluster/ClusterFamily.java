@@ -281,7 +281,7 @@ public final class ClusterFamily {
                     .set("setting", setting.value())
                     .set("category", "Quorate")
                     .set("short_desc", setting.description())
-                    .set("context", setting.changeable() ? "user" : "internal")
+                    .set("context", setting.context())
                     .set("vartype", "string")
                     .set("source", setting.isDefault() ? "default" : "session")
                     .set("boot_val", setting.defaultValue())

@@ -8,7 +8,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.EnumType;
 import io.quorate.sql.catalog.TypeDescriptor.Label;
-import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.pgcatalog.ObjectIndex.Named;
@@ -133,7 +132,6 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
         TypeDescriptor made = element == null ? schema().typeOrRowType(oid) : element;
         if (made == null) {
             return oid == RoutineTypes.TRIGGER.oid()
-                            || schema().relation(oid) instanceof ViewDescriptor
                     ? RoutineTypes.format(oid, schema(), searchPath)
                     : ObjectNames.NONE.nameOf(SqlType.REGTYPE, oid);
         }

@@ -67,6 +67,7 @@ public final class ClassFamily {
                             shape.name(),
                             shape.table() ? "r" : "v")
                     .set("relam", shape.table() ? Oids.HEAP : 0)
+                    .set("reltype", shape.oid())
                     .set("relnatts", shape.columns().size())
                     .set("relhasrules", !shape.table())
                     .set("relreplident", "n");
@@ -75,6 +76,7 @@ public final class ClassFamily {
         for (ViewDescriptor view : schema.views()) {
             relation(schema, rows, view.oid(), view.schema(), view.name(), "v")
                     .set("reloptions", options(view))
+                    .set("reltype", view.oid())
                     .set("relnatts", view.columns().size())
                     .set("relhastriggers", !view.triggers().isEmpty())
                     .set("relhasrules", true)

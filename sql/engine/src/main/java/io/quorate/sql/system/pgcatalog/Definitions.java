@@ -1,6 +1,7 @@
 package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.bind.scope.BindContext;
@@ -17,6 +18,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
+import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.parse.Parser;
@@ -34,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -143,21 +146,35 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                                                         column.type().sameTypeAs(type.type())
                                                                 || column.type().oid()
                                                                         == type.type().arrayOid()));
-        List<Long> none = Collections.nCopies(view.columns().size(), 0L);
+        List<OutputColumn> outputs = possible ? outputs(view.query()) : List.of();
+        return outputs.isEmpty()
+                ? Collections.nCopies(view.columns().size(), 0L)
+                : outputs.stream().map(column -> column.declared().domain()).toList();
+    }
+
+    /// The columns of a stored query; none if it does not bind.
+    List<OutputColumn> outputs(StoredQuery query) {
+        return Objects.requireNonNullElse(
+                ifBinds(() -> stored().query(query).columns()), List.of());
+    }
+
+    /// See [DefinitionBinder#assignableColumns]. A view that does not bind takes no change.
+    public @Nullable List<Boolean> assignableColumns(
+            ViewDescriptor view, TriggerDescriptor.@Nullable Event event) {
+        return ifBinds(() -> stored().assignableColumns(view, event));
+    }
+
+    /// Null for a view that does not bind, such as a temporary one whose table is gone. It fails its readers, but not those
+    /// of the catalogs.
+    private static <T> @Nullable T ifBinds(Supplier<@Nullable T> binding) {
         try {
-            return possible
-                    ? stored().query(view.query()).columns().stream()
-                            .map(column -> column.declared().domain())
-                            .toList()
-                    : none;
+            return binding.get();
         } catch (QuorateException error) {
-            // A view that does not bind, such as a temporary one whose table is gone, fails for its
-            // readers and
-            // is listed with its base types. A cancel or a lack of memory is no fault of the view.
+            // A cancel or a lack of memory is no fault of the view.
             if (error.code().sqlState().startsWith("5")) {
                 throw error;
             }
-            return none;
+            return null;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.sql.system.pgcatalog;
 
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dependency.Dependency;
@@ -15,6 +16,7 @@ import io.quorate.sql.system.view.RowSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 
 /// pg_depend, which lists the [DependencyGraph], and pg_rewrite. pg_dump orders its output by them.
 public final class DependFamily {
@@ -22,10 +24,10 @@ public final class DependFamily {
 
     public static void register(Contents contents) {
         contents.ofDefinitions(Schema.PG_CATALOG, "pg_depend", DependFamily::dependencies);
-        contents.ofSchema(Schema.PG_CATALOG, "pg_rewrite", DependFamily::rules);
+        contents.ofDefinitions(Schema.PG_CATALOG, "pg_rewrite", DependFamily::rules);
     }
 
-    private static void rules(Schema schema, RowSet rows) {
+    private static void rules(Schema schema, Definitions definitions, RowSet rows) {
         for (Derived view : Derived.all(schema)) {
             rows.row()
                     .set("oid", view.oid())
@@ -35,8 +37,21 @@ public final class DependFamily {
                     .set("ev_enabled", "O")
                     .set("is_instead", true)
                     .set("ev_qual", "<>")
-                    .set("ev_action", view.query().sql());
+                    .set("ev_action", queryTree(definitions.outputs(view.query())));
         }
+    }
+
+    /// A query in the syntax of PostgreSQL's node trees, with only the origins of its columns. PostgREST finds the keys of
+    /// views by them.
+    private static String queryTree(List<OutputColumn> outputs) {
+        StringJoiner targets = new StringJoiner(" ", "(", ")").setEmptyValue("<>");
+        for (int i = 0; i < outputs.size(); i++) {
+            OutputColumn output = outputs.get(i);
+            targets.add(
+                    "{TARGETENTRY :resno %s :resorigtbl %s :resorigcol %s :resjunk false}"
+                            .formatted(i + 1, output.tableOid(), output.columnNumber()));
+        }
+        return "({QUERY :commandType 1 :targetList " + targets + "})";
     }
 
     private static void dependencies(Schema schema, Definitions definitions, RowSet rows) {
@@ -83,7 +98,8 @@ public final class DependFamily {
         return listed.table().change().partitioning(null).inheritance(inheritance).build();
     }
 
-    /// Translates an address to that of the system tables. There a default has an oid, and only tables have row types.
+    /// Translates an address to that of the system tables. There a default has an oid, and a partition in shared storage has
+    /// no row type.
     private static CommentTarget listed(CommentTarget address, Schema schema) {
         if (address.classOid() == Reference.DEFAULT) {
             return new CommentTarget(
@@ -92,7 +108,7 @@ public final class DependFamily {
         long element = address.objectOid() % TableDescriptor.ARRAY_OID_OFFSET;
         return address.classOid() == CommentTarget.TYPE
                         && schema.relation(element) != null
-                        && schema.table(element) == null
+                        && schema.rowType(element) == null
                 ? new CommentTarget(CommentTarget.RELATION, element, 0)
                 : address;
     }

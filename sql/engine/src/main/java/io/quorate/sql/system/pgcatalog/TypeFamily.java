@@ -3,8 +3,10 @@ package io.quorate.sql.system.pgcatalog;
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DeclaredDomains;
+import io.quorate.sql.catalog.InformationDomains;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Resources;
@@ -13,7 +15,9 @@ import io.quorate.sql.system.view.TypeTable;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +47,16 @@ public final class TypeFamily {
         }
         type(rows, RoutineTypes.TRIGGER, TypeTable.TRIGGER);
         AvailableExtension.typesIn(schema).forEach(type -> userType(schema, type, rows));
-        for (TypeDescriptor made : schema.types()) {
+        List<TypeDescriptor> described = new ArrayList<>(InformationDomains.ALL);
+        for (SystemView view : schema.systemViews()) {
+            TypeDescriptor rowType = schema.rowTypeOf(view);
+            if (rowType != null) {
+                described.add(rowType);
+            }
+        }
+        described.addAll(schema.types());
+        schema.views().forEach(view -> described.add(view.rowType()));
+        for (TypeDescriptor made : described) {
             RowSet.Row row = userType(schema, made, rows);
             if (made instanceof TypeDescriptor.DomainType domain) {
                 row.set("typtype", "d")

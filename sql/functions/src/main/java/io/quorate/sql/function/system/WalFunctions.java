@@ -1,5 +1,7 @@
 package io.quorate.sql.function.system;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.registry.Registry;
 import java.util.Collections;
 import java.util.List;
@@ -23,6 +25,15 @@ final class WalFunctions {
     private WalFunctions() {}
 
     static void register(Registry registry) {
+        registry.function(
+                "pg_is_wal_replay_paused",
+                (c, a) -> {
+                    throw new QuorateException(
+                                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                    "recovery is not in progress")
+                            .withHint(
+                                    "Recovery control functions can only be executed during recovery.");
+                });
         registry.function("pg_is_in_recovery", (c, a) -> false);
         registry.function("last_replayed", (c, a) -> null);
         registry.function("pg_ls_waldir", (c, a) -> Collections.emptyIterator());

@@ -149,7 +149,8 @@ public final class Casts {
         }
         if (row.method() == 'b'
                 && (row.source().kind() == TypeKind.CITEXT
-                        || row.target().kind() == TypeKind.CITEXT)) {
+                        || row.target().kind() == TypeKind.CITEXT
+                        || row.source().sameTypeAs(SqlType.XML))) {
             return Coercions.RELABEL;
         }
         boolean sameClass = row.source().kind().isString() && row.method() == 'b';

@@ -32,6 +32,7 @@ public final class Datums {
                 : type.kind() != TypeKind.JSON
                         && !ExtensionTypes.isLtreeQuery(type)
                         && type.kind() != TypeKind.JSONPATH
+                        && !type.sameTypeAs(SqlType.XML)
                         && !SnapshotTypes.contains(type);
     }
 

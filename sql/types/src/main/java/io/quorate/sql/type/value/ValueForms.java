@@ -26,6 +26,7 @@ public final class ValueForms {
                     Map.entry(ExtensionTypes.LQUERY.oid(), new LtreeForm<>(Lquery::parse)),
                     Map.entry(ExtensionTypes.LTXTQUERY.oid(), new LtreeForm<>(Ltxtquery::parse)),
                     Map.entry(ExtensionTypes.HSTORE.oid(), new HstoreForm()),
+                    Map.entry(SqlType.XML.oid(), new XmlForm()),
                     Map.entry(TextSearchTypes.TSVECTOR.oid(), new TsVectorForm()),
                     Map.entry(TextSearchTypes.TSQUERY.oid(), new TsQueryForm()),
                     Map.entry(SnapshotTypes.PG_SNAPSHOT.oid(), new XidSnapshotForm()),

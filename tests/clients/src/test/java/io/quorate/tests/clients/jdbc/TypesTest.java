@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLXML;
 import java.sql.Statement;
 import java.sql.Types;
 import java.time.LocalDate;
@@ -102,6 +103,18 @@ class TypesTest {
                             .isEqualTo(sample.value());
                 }
             }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Mode.class)
+    void xmlIsSqlXml(Mode mode) throws SQLException {
+        try (Connection connection = cluster.connect(mode.properties);
+                PreparedStatement select = connection.prepareStatement("SELECT ?::xml AS v")) {
+            SQLXML value = connection.createSQLXML();
+            value.setString("<a b='é'/>");
+            select.setSQLXML(1, value);
+            assertThat(((SQLXML) read(select, SQLXML.class)).getString()).isEqualTo("<a b='é'/>");
         }
     }
 

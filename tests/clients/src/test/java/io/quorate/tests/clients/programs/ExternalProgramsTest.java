@@ -123,6 +123,16 @@ class ExternalProgramsTest {
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void postGraphile() throws Exception {
+        AppDatabase database = AppDatabase.create(cluster, "postgraphile");
+        copy(PROGRAMS.resolve("postgraphile"));
+        database.run(work, "npm", "ci", "--ignore-scripts", "--no-audit");
+
+        assertThat(database.run(work, NODE, "client.js")).endsWith("passed\n");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void spark() throws Exception {
         AppDatabase database = AppDatabase.create(cluster, "spark");
         copy(PROGRAMS.resolve("spark"));

@@ -113,6 +113,26 @@ final class SecureClusterTest {
     }
 
     @Test
+    void everyNodeReportsItsPortAndTheEncryptionOfAllSessions() throws SQLException {
+        run(admin, "CREATE TABLE visit (id int PRIMARY KEY); INSERT INTO visit VALUES (1)");
+        for (int node = 0; node < ports.size(); node++) {
+            try (Connection connection = connect(node, "quorate", "quorate", PASSWORD)) {
+                assertThat(
+                                value(
+                                        connection,
+                                        "UPDATE visit SET id = 1 WHERE id = 1 RETURNING (inet_server_addr(), inet_server_port(), current_setting('port'))::text"))
+                        .isEqualTo("(127.0.0.1,%s,%s)", ports.get(node), ports.get(node));
+                assertThat(
+                                value(
+                                        admin,
+                                        "SELECT (ssl, version, cipher, bits) FROM pg_stat_ssl WHERE pid = "
+                                                + value(connection, "SELECT pg_backend_pid()")))
+                        .isEqualTo("(t,TLSv1.3,TLS_AES_256_GCM_SHA384,256)");
+            }
+        }
+    }
+
+    @Test
     void aRenewedCertificateServesTheNextConnection() throws IOException, SQLException {
         try {
             issue("elsewhere.invalid");

@@ -163,8 +163,17 @@ final class ClusterVersionTest {
                         .hasMessage("this backup needs cluster version 4");
                 assertThat(old.isClosedForRestore(0)).isFalse();
                 old.sql("CREATE TABLE t (k int PRIMARY KEY, v int, UNIQUE (k, v))");
+                old.sql(
+                        "CREATE VIEW w AS TABLE t; CREATE FUNCTION f(w) RETURNS w LANGUAGE sql AS 'SELECT $1'");
                 for (String statement :
                         List.of(
+                                "ALTER TABLE t ADD x xml",
+                                "CREATE TABLE u (a w)",
+                                "CREATE TABLE u AS SELECT m FROM pg_am m",
+                                "CREATE VIEW u AS SELECT NULL::w IS NULL",
+                                "CREATE VIEW u AS SELECT 1::information_schema.cardinal_number",
+                                "CREATE PROCEDURE p(w[]) LANGUAGE sql AS ''",
+                                "CREATE PROCEDURE p(pg_class) LANGUAGE sql AS ''",
                                 "ALTER TABLE t SET (colocate = off)",
                                 "CREATE TABLE u () WITH (colocation_group = a)",
                                 "CREATE EXTENSION ltree",

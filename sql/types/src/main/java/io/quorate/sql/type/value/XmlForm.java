@@ -1,0 +1,82 @@
+package io.quorate.sql.type.value;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.type.ValueForm;
+import java.util.regex.Matcher;
+
+/// The forms of `xml`. A value is its text, as a `String`.
+final class XmlForm extends ValueForm<String> {
+    @Override
+    public String parse(String text) {
+        XmlSyntax.check(text);
+        return text;
+    }
+
+    /// Leaves out the declared encoding, which need not be the client's, and a declaration that says nothing else.
+    @Override
+    public String format(String value) {
+        Matcher declaration = XmlSyntax.DECLARATION.matcher(value);
+        String body = value;
+        if (declaration.lookingAt()) {
+            body = value.substring(declaration.end());
+            String version = declaration.group("version");
+            String standalone = declaration.group("standalone");
+            if (standalone != null || !version.equals("1.0")) {
+                return "<?xml version=\""
+                        + version
+                        + (standalone == null ? "" : "\" standalone=\"" + standalone)
+                        + "\"?>"
+                        + body;
+            }
+        }
+        return body.startsWith("\n") ? body.substring(1) : body;
+    }
+
+    @Override
+    public void write(String value, ByteWriter out) {
+        out.putUtf8(value);
+    }
+
+    @Override
+    public String read(ByteReader in) {
+        ByteSlice bytes = in.getRaw(in.remaining());
+        String text = bytes.toUtf8();
+        if (text.indexOf(0xfffd) >= 0 && !ByteSlice.utf8(text).equals(bytes)) {
+            throw new QuorateException(
+                    ErrorCode.CHARACTER_NOT_IN_REPERTOIRE,
+                    "invalid byte sequence for encoding \"UTF8\"");
+        }
+        return parse(text);
+    }
+
+    @Override
+    public String readStored(ByteReader in) {
+        return in.getRaw(in.remaining()).toUtf8();
+    }
+
+    @Override
+    public void writeKey(String value, ByteWriter out) {
+        out.putString(value);
+    }
+
+    @Override
+    public String readKey(ByteReader in) {
+        return in.getString();
+    }
+
+    /// The order of the keys, which SQL does not offer.
+    @Override
+    public int compare(String left, String right) {
+        return keyOf(left).compareTo(keyOf(right));
+    }
+
+    private ByteSlice keyOf(String value) {
+        ByteWriter out = new ByteWriter();
+        writeKey(value, out);
+        return out.intoSlice();
+    }
+}
