@@ -93,7 +93,11 @@ final class TestDatabase {
 
     List<String> explain(String sql) {
         return PlanPrinter.text(
-                planner.plan(bind(sql)), PlanPrinter.Style.PLAIN, null, ObjectNames.NONE);
+                        planner.plan(bind(sql)), PlanPrinter.Style.PLAIN, null, ObjectNames.NONE)
+                .stream()
+                // Plan scripts are about the optimizer, which estimates only the rows.
+                .map(line -> line.replaceFirst("cost=\\S+ (rows=\\d+) width=\\d+", "$1"))
+                .toList();
     }
 
     /// The names of the columns and the rows, the number of rows changed, or the error. Rows of a query

@@ -49,7 +49,7 @@ final class Explainer {
 
     private PlanStep step(PlanNode node, String label) {
         if (node instanceof PlanNode.Project project && !showsProject(project)) {
-            return step(project.input(), label);
+            return step(project.input(), label).projected(project.expressions());
         }
         lines = new ArrayList<>();
         if (verbose) {
@@ -72,10 +72,10 @@ final class Explainer {
             steps.add(step(subplan.plan(), name));
             GroupedPlan grouped = subplan.grouped();
             if (grouped != null) {
-                steps.add(step(grouped.plan(), name + " for all rows"));
+                steps.add(step(grouped.plan(), name + PlanStep.FOR_ALL_ROWS));
             }
         }
-        return new PlanStep(label, node, details, steps);
+        return new PlanStep(label, node, details, steps, Estimate.of(node, steps));
     }
 
     /// A projection that only passes columns on is left out, as PostgreSQL has none.

@@ -12,8 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Prints plans as PostgreSQL's `EXPLAIN (FORMAT JSON)` does: the same keys for what both have. The cost
-/// is the number of rows that the step and those below it are expected to give.
+/// Prints plans as PostgreSQL's `EXPLAIN (FORMAT JSON)` does: the same keys for what both have.
 public final class PlanJson {
     private final PlanPrinter.Style style;
     private final @Nullable Meter meter;
@@ -55,9 +54,10 @@ public final class PlanJson {
         json.put("Parallel Aware", false);
         json.put("Async Capable", false);
         if (style.costs()) {
-            json.put("Startup Cost", 0.0);
-            json.put("Total Cost", cost(step));
+            json.put("Startup Cost", step.estimate().startup());
+            json.put("Total Cost", step.estimate().total());
             json.put("Plan Rows", PlanPrinter.expectedRows(step.node()));
+            json.put("Plan Width", step.estimate().width());
         }
         Meter measured = meter;
         if (measured != null) {
@@ -108,14 +108,6 @@ public final class PlanJson {
         return parent instanceof PlanNode.SetOperation || parent instanceof PlanNode.MergeAppend
                 ? "Member"
                 : place == 0 ? "Outer" : "Inner";
-    }
-
-    private static double cost(PlanStep step) {
-        double cost = step.node().rows();
-        for (PlanStep each : step.steps()) {
-            cost += cost(each);
-        }
-        return cost;
     }
 
     /// Several keys of one name are those of grouping sets.

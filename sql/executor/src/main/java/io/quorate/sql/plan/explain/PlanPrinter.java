@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Prints plans as PostgreSQL's EXPLAIN does, with the expected rows in the place of its costs.
+/// Prints plans as PostgreSQL's EXPLAIN does.
 public final class PlanPrinter {
-    /// @param costs whether the expected rows are shown
+    /// @param costs whether estimates are shown
     /// @param timing whether times are, where they were measured
     public record Style(boolean verbose, boolean costs, boolean timing) {
         public static final Style PLAIN = new Style(false, true, false);
@@ -49,7 +49,7 @@ public final class PlanPrinter {
             start += 2;
         }
         String arrow = isRoot ? "" : "->  ";
-        lines.add(" ".repeat(start) + arrow + PlanTitles.of(step.node()) + figures(step.node()));
+        lines.add(" ".repeat(start) + arrow + PlanTitles.of(step.node()) + figures(step));
         int inner = start + arrow.length() + 2;
         for (PlanStep.Detail detail : step.details()) {
             lines.add(
@@ -94,8 +94,19 @@ public final class PlanPrinter {
         step.steps().forEach(each -> step(each, inner, false));
     }
 
-    private String figures(PlanNode node) {
-        String expected = style.costs() ? "  (rows=" + expectedRows(node) + ")" : "";
+    private String figures(PlanStep step) {
+        PlanNode node = step.node();
+        Estimate estimate = step.estimate();
+        String expected =
+                style.costs()
+                        ? String.format(
+                                Locale.ROOT,
+                                "  (cost=%.2f..%.2f rows=%d width=%d)",
+                                estimate.startup(),
+                                estimate.total(),
+                                expectedRows(node),
+                                estimate.width())
+                        : "";
         Meter measured = meter;
         if (measured == null) {
             return expected;
