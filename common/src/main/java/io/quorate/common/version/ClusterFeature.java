@@ -86,6 +86,7 @@ public enum ClusterFeature {
     TRANSACTION_SNAPSHOTS(4, "a snapshot of transaction ids"),
     GIST_CLASSES(4, "a GiST index on this type"),
     STORE_LAG(4, "the lag of a store"),
+    ROW_WRITERS(4, "the xmin of a row"),
     SUBSCRIPTIONS(4, "a subscription"),
     RELATION_ROW_TYPES(4, "the row type of a view or catalog"),
     SESSION_ENCRYPTION(4, "a report on the encryption of sessions"),

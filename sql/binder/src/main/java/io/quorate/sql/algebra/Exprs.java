@@ -1,5 +1,6 @@
 package io.quorate.sql.algebra;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Expr.And;
 import io.quorate.sql.algebra.Expr.Call;
@@ -8,7 +9,9 @@ import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.algebra.Expr.Subquery;
 import io.quorate.sql.function.SettingDependence;
 import io.quorate.sql.function.Volatility;
+import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.cast.Casts;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -101,8 +104,19 @@ public final class Exprs {
                 each ->
                         callsItself(each, callee -> callee.volatility() == Volatility.VOLATILE)
                                 || (each instanceof Subquery subquery
-                                        && subquery.initPlan() == 0
+                                        && (subquery.initPlan() == 0 || !subquery.arguments().isEmpty())
                                         && Rels.isVolatile(subquery.query())));
+    }
+
+    /// The key of the row that a `tid` names.
+    public static Expr rowKey(Expr tid) {
+        return new Expr.Cast(
+                tid,
+                SqlType.BYTEA,
+                Check.present(
+                        Casts.find(SqlType.TID, SqlType.BYTEA, CastContext.IMPLICIT),
+                        "it is built in"),
+                false);
     }
 
     /// Whether it matters that it is computed at all: it must be neither dropped nor computed ahead.

@@ -17,6 +17,7 @@ import io.quorate.sql.bind.dml.InsertBinder;
 import io.quorate.sql.bind.dml.MergeBinder;
 import io.quorate.sql.bind.dml.VariableAssignments;
 import io.quorate.sql.bind.dml.ViewTargets;
+import io.quorate.sql.bind.query.CursorRows;
 import io.quorate.sql.bind.query.Domains;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.TableExpressions;
@@ -128,18 +129,20 @@ public final class Binder {
             Supplier<ParameterTypes> parameters,
             OpenLiterals literals) {
         try {
-            return bindWhole(
-                    statement, new Binding(functions, context, parameters.get(), literals));
+            Binding plain = new Binding(functions, context, parameters.get(), literals);
+            Bound bound = bindWhole(statement, plain);
+            if (!plain.mayLackSystemColumn()) {
+                return bound;
+            }
         } catch (QuorateException error) {
-            // Scans that return keys are slower, and looking for ctid first would cost every
-            // statement.
+            // Looking for system columns first would cost every statement.
             if (error.code() != ErrorCode.UNDEFINED_COLUMN
-                    || !SystemColumns.namesRowKey(statement)) {
+                    || SystemColumns.namedBy(statement).isEmpty()) {
                 throw error;
             }
         }
         Binding binding = new Binding(functions, context, parameters.get(), literals);
-        binding.exposeRowKeys();
+        binding.expose(SystemColumns.namedBy(statement));
         return bindWhole(statement, binding);
     }
 
@@ -193,6 +196,10 @@ public final class Binder {
             case RoleStatement other -> throw notPlanned(other);
             case TransactionStatement other -> throw notPlanned(other);
             case SessionStatement other -> throw notPlanned(other);
+            case UtilityStatement.DeclareCursor cursor -> {
+                CursorRows.track(cursor.query(), binding);
+                yield query(binding, cursor.query());
+            }
             case UtilityStatement.Call call -> ProcedureCall.bind(binding, call);
             case UtilityStatement other -> throw notPlanned(other);
         };
@@ -210,6 +217,7 @@ public final class Binder {
     private static @Nullable With withOf(Statement statement) {
         return switch (statement) {
             case Query query -> query.with();
+            case UtilityStatement.DeclareCursor cursor -> cursor.query().with();
             case DataStatement change -> change.with();
             default -> null;
         };

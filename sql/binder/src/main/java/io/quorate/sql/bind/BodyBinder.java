@@ -186,9 +186,7 @@ public final class BodyBinder {
     }
 
     static Binder.Bound bind(Statement tree, Binding binding) {
-        if (SystemColumns.namesRowKey(tree)) {
-            binding.exposeRowKeys();
-        }
+        binding.expose(SystemColumns.namedBy(tree));
         return Binder.bindWhole(tree, binding);
     }
 

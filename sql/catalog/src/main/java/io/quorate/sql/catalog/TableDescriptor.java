@@ -15,11 +15,13 @@ import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.catalog.statistics.TermStatistics;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -395,6 +397,24 @@ public record TableDescriptor(
     /// The same version of the table: nobody who writes to it need care.
     public TableDescriptor withStatistics(@Nullable TableStatistics newStatistics) {
         return sameVersion().set(TableDescriptor::statistics).to(newStatistics).build();
+    }
+
+    /// The same version with these hidden columns too, for one statement.
+    public TableDescriptor withSystemColumns(Collection<VersionColumn> wanted) {
+        if (wanted.isEmpty()) {
+            return this;
+        }
+        List<ColumnDescriptor> all = new ArrayList<>(columns);
+        wanted.stream()
+                .filter(column -> positionOf(column.id()) < 0)
+                .forEach(column -> all.add(column.descriptor()));
+        return sameVersion().set(TableDescriptor::columns).to(all).build();
+    }
+
+    public List<VersionColumn> systemColumns() {
+        return Stream.of(VersionColumn.values())
+                .filter(column -> positionOf(column.id()) >= 0)
+                .toList();
     }
 
     private RecordCopy<TableDescriptor> sameVersion() {

@@ -3,13 +3,16 @@ package io.quorate.sql.row;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.encoding.KeyEncoding;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.sql.vector.Column;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 
 /// Puts stored rows into columns, some columns of a table only. For one thread.
 public final class RowColumns {
@@ -22,6 +25,9 @@ public final class RowColumns {
 
     /// By the column's id, as `ofKey`.
     private final int[] ofValue;
+
+    /// Where the system columns go.
+    private final Map<VersionColumn, Column> derived = new EnumMap<>(VersionColumn.class);
 
     private final int[] storedAt;
     private final ColumnSource.Stored[] missing;
@@ -53,6 +59,7 @@ public final class RowColumns {
             columns[i] = new Column(sources.get(i).type(), capacity);
             switch (sources.get(i)) {
                 case ColumnSource.Key key -> ofKey[key.position()] = i;
+                case ColumnSource.Derived(VersionColumn column) -> derived.put(column, columns[i]);
                 case ColumnSource.Stored value -> {
                     ofValue[value.columnId()] = i;
 
@@ -88,7 +95,7 @@ public final class RowColumns {
 
     /// Whether [#set] looks at keys.
     public boolean readsKeys() {
-        return keyTypes.length > 0;
+        return keyTypes.length > 0 || derived.containsKey(VersionColumn.CTID);
     }
 
     /// Makes a row of the columns from a key and value of the primary index, or from the key of an index entry.
@@ -98,6 +105,10 @@ public final class RowColumns {
         }
         if (storedAt.length > 0) {
             setFromValue(row, value);
+        }
+        if (!derived.isEmpty()) {
+            derived.forEach(
+                    (system, column) -> column.set(row, RowVersions.valueOf(system, key, value)));
         }
     }
 

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.ValueEncoding;
@@ -53,6 +54,10 @@ public final class TableRows {
 
     private final boolean hasMissing;
 
+    // The positions of the system columns that are read; otherwise -1.
+    private final int ctidPosition;
+    private final int xminPosition;
+
     /// What the keys of the rows begin with, before any bucket.
     private final ByteSlice rowPrefix;
 
@@ -82,7 +87,9 @@ public final class TableRows {
         for (int i = 0; i < storedInValue.length; i++) {
             types[i] = table.columns().get(i).type();
             storedInValue[i] = !table.columns().get(i).isHidden();
-            positionById[table.columns().get(i).id()] = i;
+            if (!table.columns().get(i).isSystem()) {
+                positionById[table.columns().get(i).id()] = i;
+            }
         }
         boolean anyMissing = false;
         for (int i = 0; i < wanted.length; i++) {
@@ -102,6 +109,31 @@ public final class TableRows {
             inValue += wanted[i] && storedInValue[i] ? 1 : 0;
         }
         valueColumnsRead = inValue;
+        ctidPosition = wantedPosition(VersionColumn.CTID);
+        xminPosition = wantedPosition(VersionColumn.XMIN);
+    }
+
+    private int wantedPosition(VersionColumn column) {
+        int position = table.positionOf(column.id());
+        return position >= 0 && wanted[position] ? position : -1;
+    }
+
+    public boolean reads(VersionColumn column) {
+        return (column == VersionColumn.CTID ? ctidPosition : xminPosition) >= 0;
+    }
+
+    public boolean readsSystemColumns() {
+        return ctidPosition >= 0 || xminPosition >= 0;
+    }
+
+    /// Sets the system columns that are read, for a row with this key and value.
+    public void setSystemColumns(ByteSlice key, ByteSlice value, @Nullable Object[] row) {
+        if (ctidPosition >= 0) {
+            row[ctidPosition] = RowVersions.valueOf(VersionColumn.CTID, key, value);
+        }
+        if (xminPosition >= 0) {
+            row[xminPosition] = RowVersions.valueOf(VersionColumn.XMIN, key, value);
+        }
     }
 
     /// The columns that [#decode] reads.
@@ -120,6 +152,10 @@ public final class TableRows {
     /// Where a column stands in keys or values.
     public ColumnSource sourceOf(int position) {
         ColumnDescriptor column = table.columns().get(position);
+        VersionColumn system = VersionColumn.withId(column.id());
+        if (system != null) {
+            return new ColumnSource.Derived(system);
+        }
         int parts = bucketParts;
         for (int i = 0; i < primaryPositions.length; i++) {
             parts += layoutOf(i).size();
@@ -199,16 +235,28 @@ public final class TableRows {
         return rowValue(row, new ByteWriter(64), new ByteWriter(32));
     }
 
+    /// With the `xid` of the transaction that writes it.
+    public ByteSlice rowValue(@Nullable Object[] row, long writer) {
+        ByteWriter out = new ByteWriter(64);
+        writeColumns(row, out, new ByteWriter(32));
+        RowVersions.appendWriter(writer, out);
+        return out.toSlice();
+    }
+
     /// With buffers that the caller keeps for many rows.
     public ByteSlice rowValue(@Nullable Object[] row, ByteWriter out, ByteWriter scratch) {
         out.clear();
+        writeColumns(row, out, scratch);
+        return out.toSlice();
+    }
+
+    private void writeColumns(@Nullable Object[] row, ByteWriter out, ByteWriter scratch) {
         out.putByte(ROW_VERSION);
         for (int i = 0; i < storedInValue.length; i++) {
             if (storedInValue[i]) {
                 writeColumn(table.columns().get(i), row[i], out, scratch);
             }
         }
-        return out.toSlice();
     }
 
     /// The row behind a key and value of the primary index.
@@ -231,6 +279,7 @@ public final class TableRows {
         if (seen != null) {
             fillMissing(row, seen);
         }
+        setSystemColumns(key, value, row);
         return counted(row, value);
     }
 

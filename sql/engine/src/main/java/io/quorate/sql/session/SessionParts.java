@@ -22,6 +22,7 @@ import io.quorate.sql.session.replication.SlotFunctions;
 import io.quorate.sql.session.routine.SessionRoutines;
 import io.quorate.sql.session.routine.SessionTriggers;
 import io.quorate.sql.session.runner.CatalogCalls;
+import io.quorate.sql.session.runner.GatewayOnly;
 import io.quorate.sql.session.runner.SessionFunctions;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.runner.SessionSignals;
@@ -33,6 +34,7 @@ import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.NoticeQueue;
 import io.quorate.sql.session.state.SessionLogin;
+import io.quorate.sql.session.state.SessionPositions;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.type.ObjectNames;
@@ -94,7 +96,12 @@ final class SessionParts implements AutoCloseable {
         });
         transactions = newTransactions(services, login, settings, memory);
         notices.undoOnRetry(transactions.undo());
-        session = new SessionScope(login, settings, transactions, services.usage(), names);
+        SessionPositions positions =
+                new SessionPositions(
+                        services.schemas()::newId, memory.state(), this::requireGateway);
+        transactions.completion().addListener(positions);
+        session =
+                new SessionScope(login, settings, transactions, services.usage(), positions, names);
         try {
             if (hasDefaults) {
                 transactions
@@ -161,6 +168,12 @@ final class SessionParts implements AutoCloseable {
         bodies =
                 new SessionBodies(
                         session, runner, statements.planner(), memory, workspaces, cursors);
+    }
+
+    private void requireGateway() {
+        if (transactions.starter().isDelegate()) {
+            throw GatewayOnly.error();
+        }
     }
 
     private static SessionTransaction newTransactions(

@@ -1,13 +1,16 @@
 package io.quorate.sql.exec;
 
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.exec.route.PlanKeys;
 import io.quorate.sql.exec.route.SingleRequest;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.cast.TypedLiteral;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Whether a plan's statement may run on another node, and is worth sending there.
@@ -41,7 +44,17 @@ public final class Forwardability {
                 !plan.access().readsSystemViews()
                         && plan.planning().cost() <= COST_MAX
                         && plan.root().rows() <= ROWS_MAX
-                        && !hasStages(plan.root());
+                        && !hasStages(plan.root())
+                        && !exchangesTids(plan);
+    }
+
+    /// A node of 0.3.0 takes `ctid` for a `bytea` with other bytes.
+    private static boolean exchangesTids(PhysicalPlan plan) {
+        return Stream.concat(
+                        plan.parameterTypes().stream(),
+                        plan.columns().stream().map(OutputColumn::type))
+                .anyMatch(type ->
+                        type.sameTypeAs(SqlType.TID) || type.oid() == SqlType.TID.arrayOid());
     }
 
     private static boolean hasStages(PlanNode node) {

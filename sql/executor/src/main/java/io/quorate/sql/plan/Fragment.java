@@ -88,6 +88,9 @@ public record Fragment(
     public void addBuiltIns(RequiredVersion required) {
         keyTypes.forEach(required::add);
         columns.forEach(column -> required.add(column.type()));
+        required.addIf(
+                columns.stream().anyMatch(ColumnSource.Derived.class::isInstance),
+                ClusterFeature.ROW_WRITERS);
         required.addIf(keyTypes.contains(KeyParts.SORT_KEY), ClusterFeature.LOCALES);
         filter.forEach(each -> ExprVersions.addTree(each, required));
         if (output instanceof Output.Groups groups) {

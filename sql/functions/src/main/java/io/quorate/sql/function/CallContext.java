@@ -1,5 +1,6 @@
 package io.quorate.sql.function;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.RandomSource;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -86,6 +87,11 @@ public interface CallContext {
             String mismatch,
             Consumer<@Nullable Object[]> action) {
         throw TypeErrors.unsupported("a function that runs a query cannot be called here");
+    }
+
+    /// For WHERE CURRENT OF: the key of the table's row on which a cursor stands. Null if an outer join found none.
+    default @Nullable ByteSlice currentRowKey(String cursor, long tableOid) {
+        throw TypeErrors.unsupported("WHERE CURRENT OF cannot be evaluated here");
     }
 
     LockCalls locks();

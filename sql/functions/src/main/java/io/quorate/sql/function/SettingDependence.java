@@ -47,7 +47,8 @@ public final class SettingDependence {
             case BOOL, INT2, INT4, INT8, UNSIGNED8, FLOAT4, FLOAT8, NUMERIC, TIME, TIMETZ -> true;
             case TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME, UNKNOWN, BYTEA, BIT, VARBIT, UUID ->
                     true;
-            case JSON, JSONB, JSONPATH, VECTOR, CUSTOM, VOID -> true;
+            case JSON, JSONB, JSONPATH, VECTOR, VOID -> true;
+            case CUSTOM -> !type.sameTypeAs(SqlType.TID);
         };
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.sql.type;
 
+import io.quorate.sql.type.tid.RowPositions;
 import io.quorate.sql.type.zone.Zone;
 import java.time.ZoneId;
 
@@ -15,6 +16,7 @@ import java.time.ZoneId;
 /// @param transactionMicros the transaction's start, for the inputs `now`, `today`, `tomorrow`;
 ///     microseconds since 2000-01-01 UTC
 /// @param names what the `reg…` types are called
+/// @param positions how the `tid` of a row is shown
 public record SessionFormat(
         Zone zone,
         DateStyle dateStyle,
@@ -23,7 +25,28 @@ public record SessionFormat(
         int extraFloatDigits,
         boolean byteaHex,
         long transactionMicros,
-        ObjectNames names) {
+        ObjectNames names,
+        RowPositions positions) {
+    public SessionFormat(
+            Zone zone,
+            DateStyle dateStyle,
+            DateOrder dateOrder,
+            IntervalStyle intervalStyle,
+            int extraFloatDigits,
+            boolean byteaHex,
+            long transactionMicros,
+            ObjectNames names) {
+        this(
+                zone,
+                dateStyle,
+                dateOrder,
+                intervalStyle,
+                extraFloatDigits,
+                byteaHex,
+                transactionMicros,
+                names,
+                RowPositions.NONE);
+    }
 
     public enum DateStyle {
         ISO,
@@ -68,7 +91,8 @@ public record SessionFormat(
                 extraFloatDigits,
                 byteaHex,
                 transactionMicros,
-                names);
+                names,
+                positions);
     }
 
     public SessionFormat withIntervals(IntervalStyle style) {
@@ -80,7 +104,8 @@ public record SessionFormat(
                 extraFloatDigits,
                 byteaHex,
                 transactionMicros,
-                names);
+                names,
+                positions);
     }
 
     public SessionFormat withTransactionMicros(long micros) {
@@ -92,7 +117,8 @@ public record SessionFormat(
                 extraFloatDigits,
                 byteaHex,
                 micros,
-                names);
+                names,
+                positions);
     }
 
     public SessionFormat withNames(ObjectNames newNames) {
@@ -104,6 +130,20 @@ public record SessionFormat(
                 extraFloatDigits,
                 byteaHex,
                 transactionMicros,
-                newNames);
+                newNames,
+                positions);
+    }
+
+    public SessionFormat withPositions(RowPositions newPositions) {
+        return new SessionFormat(
+                zone,
+                dateStyle,
+                dateOrder,
+                intervalStyle,
+                extraFloatDigits,
+                byteaHex,
+                transactionMicros,
+                names,
+                newPositions);
     }
 }

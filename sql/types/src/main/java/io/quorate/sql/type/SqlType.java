@@ -80,6 +80,17 @@ public record SqlType(
     public static final SqlType OID =
             preferred(26, "oid", TypeKind.OID, TypeCategory.NUMERIC, 4, 1028);
     public static final SqlType OIDVECTOR = vector(30, "oidvector", 1013, OID);
+    public static final SqlType TID =
+            new SqlType(
+                    27,
+                    "tid",
+                    TypeKind.CUSTOM,
+                    TypeCategory.USER,
+                    false,
+                    6,
+                    1010,
+                    null,
+                    Typmods.NONE);
     public static final SqlType XID = base(28, "xid", TypeKind.OID, TypeCategory.USER, 4, 1011);
     public static final SqlType CID = base(29, "cid", TypeKind.OID, TypeCategory.USER, 4, 1012);
     public static final SqlType PG_NODE_TREE =

@@ -87,6 +87,7 @@ public final class Types {
                         SqlType.REGPROC,
                         SqlType.TEXT,
                         SqlType.OID,
+                        SqlType.TID,
                         SqlType.XID,
                         SqlType.CID,
                         SqlType.OIDVECTOR,

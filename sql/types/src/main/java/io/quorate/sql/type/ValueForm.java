@@ -3,7 +3,7 @@ package io.quorate.sql.type;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 
-/// All forms of the values of one type that stands by itself: nothing in them depends on the session or on
+/// All forms of the values of one type that stands by itself: nothing in them depends on
 /// other types. Such types are of the kind [TypeKind#CUSTOM].
 ///
 /// @param <V> the Java class of the values
@@ -12,6 +12,24 @@ public abstract class ValueForm<V> {
     public abstract V parse(String text);
 
     public abstract String format(V value);
+
+    // What clients send and get. Only a type that depends on the session overrides these four.
+
+    public V parse(String text, SessionFormat session) {
+        return parse(text);
+    }
+
+    public String format(V value, SessionFormat session) {
+        return format(value);
+    }
+
+    public V receive(ByteReader in, SessionFormat session) {
+        return read(in);
+    }
+
+    public void send(V value, ByteWriter out, SessionFormat session) {
+        write(value, out);
+    }
 
     /// The binary form, on the wire as in rows.
     public abstract void write(V value, ByteWriter out);

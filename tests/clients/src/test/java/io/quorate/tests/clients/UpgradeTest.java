@@ -151,6 +151,12 @@ class UpgradeTest {
         try (LocalCluster cluster = start(data);
                 Connection connection = connect(cluster, 0)) {
             servesThirdFixture(cluster);
+            String token = query(connection, "SELECT xmin FROM customer WHERE id = 1").getFirst();
+            String update =
+                    "UPDATE customer SET level = level WHERE id = 1 AND xmin = '%s' RETURNING id"
+                            .formatted(token);
+            assertThat(query(connection, update)).containsExactly("1");
+            assertThat(query(connection, update)).isEmpty();
             viewsHaveRowTypes(connection);
             alters(connection);
             checksTables(connection);

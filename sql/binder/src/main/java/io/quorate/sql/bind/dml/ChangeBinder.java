@@ -16,16 +16,16 @@ import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
-import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
+import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.With;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Binds UPDATE and DELETE: the rows they are about, and what becomes of them.
@@ -75,7 +75,7 @@ public final class ChangeBinder {
                                 source.scope(),
                                 source.scope().tables().getFirst())
                         .bind(update.assignments());
-        List<Output> returning = returning(update.returning(), withoutOldKey(source));
+        List<Output> returning = returning(update.returning(), source);
         BoundUpdate bound =
                 new BoundUpdate(
                         source.commonTables().ofWholeChange(),
@@ -119,6 +119,9 @@ public final class ChangeBinder {
             List<TableExpression> others,
             @Nullable Expression where,
             Target.Verb verb) {
+        if (where instanceof Expression.CurrentOf) {
+            binding.expose(Set.of(VersionColumn.CTID));
+        }
         Target changed = Targets.of(binding, queries, target.name(), verb).as(target);
         TargetNames names = new TargetNames(binding, target.name(), changed);
         names.record(target.alias() == null ? null : target.alias().name());
@@ -135,24 +138,6 @@ public final class ChangeBinder {
         }
         commonTables.sourceBound();
         return new Source(changed, rel, scope, commonTables);
-    }
-
-    /// The key that the scan read need not be that of the updated row.
-    private static Source withoutOldKey(Source source) {
-        Scope scope = source.scope();
-        List<Scope.Table> tables = new ArrayList<>(scope.tables());
-        Scope.Table target = tables.getFirst();
-        tables.set(
-                0,
-                target.withHidden(
-                        target.hidden().stream()
-                                .filter(column -> !SystemColumns.isRowKey(column))
-                                .toList()));
-        return new Source(
-                source.target(),
-                source.rel(),
-                new Scope(scope.closure(), tables, scope.columns(), scope.commonTables()),
-                source.commonTables());
     }
 
     private List<Output> returning(List<Query.SelectItem> items, Source source) {

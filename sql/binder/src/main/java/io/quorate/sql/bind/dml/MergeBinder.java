@@ -18,7 +18,6 @@ import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
-import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
@@ -118,7 +117,6 @@ public final class MergeBinder {
         List<Scope.Table> tables = new ArrayList<>(both.tables());
         Scope.Table target = tables.removeLast();
         List<Scope.Column> hidden = new ArrayList<>(target.hidden());
-        hidden.removeIf(SystemColumns::isRowKey);
         hidden.add(
                 new Scope.Column(
                         Scope.MERGE_ACTION,

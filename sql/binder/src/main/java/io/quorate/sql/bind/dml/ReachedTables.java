@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// the actions of foreign keys may reach from it.
 final class ReachedTables {
     private final Binding binding;
+    private final Target target;
     private final Schema schema;
     private final TableExpressions tableExpressions;
     private final Domains domains;
@@ -51,7 +52,8 @@ final class ReachedTables {
     private final Map<Long, BoundTable.Dependent> searches = new HashMap<>();
     private final Map<Long, List<Reference>> referring = new HashMap<>();
 
-    private ReachedTables(Binding binding) {
+    private ReachedTables(Binding binding, Target target) {
+        this.target = target;
         this.binding = binding;
         this.schema = binding.context().schema();
         this.tableExpressions = new TableExpressions(binding);
@@ -63,7 +65,7 @@ final class ReachedTables {
     ///
     /// @param changesRows whether rows that are there go or change, rather than only new ones come
     static List<BoundTable> from(Binding binding, Target target, boolean changesRows) {
-        ReachedTables tables = new ReachedTables(binding);
+        ReachedTables tables = new ReachedTables(binding, target);
         BoundTable first =
                 tables.bind(target.table(), target.tree(), changesRows)
                         .withViewChecks(target.checks());
@@ -198,11 +200,18 @@ final class ReachedTables {
                             ? tableExpressions.defaultOf(column)
                             : Expr.Constant.nullOf(column.type()));
         }
+        // A key that leads back to the target needs rows with the target's system columns.
+        boolean isTarget = target.tree() == null && target.table().oid() == reference.table().oid();
         Rel rows =
                 new Rel.Filter(
                         tableExpressions.withHidden(
                                 new Rel.Scan(
-                                        reference.table(),
+                                        reference
+                                                .table()
+                                                .withSystemColumns(
+                                                        isTarget
+                                                                ? target.table().systemColumns()
+                                                                : List.of()),
                                         reference.table().name(),
                                         true,
                                         List.of(),

@@ -55,6 +55,16 @@ public record TargetNames(Binding binding, QualifiedName name, Target target) {
                         new TableExpression.TableAlias(
                                 new Name("excluded", clause.position()), List.of()),
                         false);
+        // It is not stored, so it has no version.
+        Scope.Table table = item.tables().getFirst();
+        item =
+                item.withNames(
+                        List.of(
+                                table.withHidden(
+                                        table.hidden().stream()
+                                                .filter(column -> column.number() >= 0)
+                                                .toList())),
+                        item.columns());
         Resolution resolution = binding.resolution();
         if (resolution == null) {
             return item;

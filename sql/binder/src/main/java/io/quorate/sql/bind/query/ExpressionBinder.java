@@ -10,7 +10,6 @@ import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollationBinder;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.OperatorBinder;
-import io.quorate.sql.bind.resolve.RowKeyComparisons;
 import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.bind.resolve.UntypedMatch;
 import io.quorate.sql.bind.scope.Binding;
@@ -126,9 +125,7 @@ public final class ExpressionBinder {
         operators.enter(outer);
         binding.record(found -> found.bound(expression, bound));
         Expr finished = CollationBinder.finished(expression, bound, binding);
-        if (binding.exposesRowKeys()) {
-            finished = RowKeyComparisons.checked(finished, binding);
-        }
+
         finished = binding.literals().array(finished);
         if (Domains.fillsRow(bound)) {
             finished = new Domains(binding).filled(expression, finished);
@@ -181,8 +178,7 @@ public final class ExpressionBinder {
                             ErrorCode.SYNTAX_ERROR,
                             "DEFAULT is not allowed in this context",
                             value.position());
-            case Expression.CurrentOf current ->
-                    throw Errors.unsupported("WHERE CURRENT OF", current.position());
+            case Expression.CurrentOf current -> CursorRows.condition(current, this);
             case Expression.UnaryOperator unary ->
                     operators.prefix(unary.operator(), bind(unary.operand()), unary.position());
             case Expression.BinaryOperator binary -> binary(binary);
@@ -366,6 +362,9 @@ public final class ExpressionBinder {
             }
             throw undefined(parts, position);
         }
+        if (parts.size() == 1 && scope.closure().outer() != null) {
+            binding.noteNameInSubquery(column.name());
+        }
         binding.record(found -> found.columns(reference, List.of(column.resolved())));
         binding.declare(reference, column.declared());
         return placed(column, position);
@@ -431,9 +430,7 @@ public final class ExpressionBinder {
             expr = new Expr.Correlated(reference.index(), reference.type());
             binding.place(expr, column.display(), position);
         }
-        if (column.number() == SystemColumns.ROW_KEY_NUMBER) {
-            binding.noteRowKey(expr);
-        }
+
         return expr;
     }
 

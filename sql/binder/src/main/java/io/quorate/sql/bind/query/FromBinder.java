@@ -219,7 +219,9 @@ public final class FromBinder {
 
     private Item item(
             Relation relation, TableExpression.TableReference reference, @Nullable Lock lock) {
-        return switch (relation) {
+        Relation exposed =
+                relation instanceof TableDescriptor stored ? binding.exposed(stored) : relation;
+        return switch (exposed) {
             case ViewDescriptor view -> view(view, reference, lock);
             case TablePart part -> rows(Partitions.target(part, binding), reference, lock);
             case TableDescriptor table when table.query() == null ->
@@ -244,9 +246,7 @@ public final class FromBinder {
 
     private Item rows(
             Target target, TableExpression.TableReference reference, @Nullable Lock lock) {
-        Item item =
-                target.as(reference)
-                        .item(this, reference.alias(), lock != null || binding.exposesRowKeys());
+        Item item = target.as(reference).item(this, reference.alias(), lock != null);
         Policies policies = Policies.of(target, binding);
         if (policies != null) {
             Rel visible =
@@ -261,16 +261,6 @@ public final class FromBinder {
                 ? item
                 : item.withLocks(
                         List.of(lock.on(target.table(), item.tables().getFirst().keySlot())));
-    }
-
-    /// Adds `ctid` to the scan of a table or partition, if the statement names it.
-    Item withRowKey(Item scan) {
-        Scope.Table named = scan.tables().getFirst();
-        TableDescriptor table = named.table();
-        return binding.exposesRowKeys() && table != null && named.keySlot() >= 0
-                ? scan.withSystemColumn(
-                        SystemColumns.rowKey(table, named.relation(), named.alias()))
-                : scan;
     }
 
     /// The same with what the indexes of the table are about.

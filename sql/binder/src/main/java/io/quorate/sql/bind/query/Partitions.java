@@ -23,7 +23,7 @@ public final class Partitions {
 
     /// A partition as something to read and write: the rows of its table that fit, and no others.
     public static Target target(TablePart part, Binding binding) {
-        TableDescriptor table = part.table();
+        TableDescriptor table = binding.exposed(part.table());
         BoundCheck fits =
                 new BoundCheck(
                         BoundCheck.Kind.PARTITION,

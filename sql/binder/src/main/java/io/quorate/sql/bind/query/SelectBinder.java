@@ -112,6 +112,13 @@ final class SelectBinder {
         String unlockable = unlockableClause(select, grouped, windowed);
         if (unlockable != null) {
             locks.refuseWith(unlockable, rel);
+        } else if (binding.tracksRowsOf(query)) {
+            block =
+                    new Block(
+                            CursorRows.outputs(outputs, query, scope),
+                            having,
+                            block.sortKeys(),
+                            block.distinctOn());
         }
         if (grouped) {
             Grouping grouping = new Grouping(binding, scope, groupBy, groupLocales);

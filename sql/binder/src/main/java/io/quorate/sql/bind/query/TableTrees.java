@@ -111,11 +111,16 @@ public final class TableTrees {
         return List.of(column.name(), column.type().oid(), column.type().typmod());
     }
 
-    private Member member(TableDescriptor table, Map<Long, IndexDescriptor> indexes) {
+    private Member member(TableDescriptor stored, Map<Long, IndexDescriptor> indexes) {
+        TableDescriptor table = stored.withSystemColumns(root.systemColumns());
         List<Integer> own =
                 table.columns().stream()
                         .map(column ->
-                                column.isHidden() ? -1 : slots.getOrDefault(identity(column), -1))
+                                column.isSystem()
+                                        ? root.positionOf(column.id())
+                                        : column.isHidden()
+                                                ? -1
+                                                : slots.getOrDefault(identity(column), -1))
                         .toList();
         members.add(
                 new Member(

@@ -10,10 +10,12 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.TableExpression.TableAlias;
 import io.quorate.sql.parse.ast.TableExpression.TableReference;
@@ -62,7 +64,8 @@ public record Target(
 
     /// A table to change, with the tables below it.
     public static Target toChange(TableDescriptor table, Binding binding) {
-        TableDescriptor written = TableTrees.withIdentities(table, binding.context().schema());
+        TableDescriptor written =
+                binding.exposed(TableTrees.withIdentities(table, binding.context().schema()));
         return of(written, TableTrees.of(written, true, binding));
     }
 
@@ -154,7 +157,7 @@ public record Target(
             scan = scan.over(tree);
         }
         if (named == table) {
-            return from.withRowKey(from.withHidden(scan));
+            return withSystemColumns(from.withHidden(scan));
         }
         Rel rel =
                 withKey && table.hasInsteadTriggers()
@@ -165,7 +168,18 @@ public record Target(
             rel = new Rel.Filter(rel, Exprs.and(all));
         }
         FromBinder.Item item = from.named(rel, named, columns, alias, withKey ? table : null);
-        return named.isSharedPartition() ? from.withRowKey(item) : item;
+        return named.isSharedPartition() ? withSystemColumns(item) : item;
+    }
+
+    private FromBinder.Item withSystemColumns(FromBinder.Item scan) {
+        FromBinder.Item item = scan;
+        for (VersionColumn column : table.systemColumns()) {
+            item =
+                    item.withSystemColumn(
+                            SystemColumns.derived(
+                                    column, table, named.oid(), scan.tables().getFirst().alias()));
+        }
+        return item;
     }
 
     /// A condition that is evaluated only for the rows that no security barrier hides.

@@ -16,13 +16,15 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.With;
 import io.quorate.sql.stored.Resolution;
-import java.util.Collections;
+import java.util.EnumSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +55,9 @@ public final class Binding {
     private final Map<Expr, NamePlace> places = new IdentityHashMap<>();
     private final Map<Node, DeclaredType> declared = new IdentityHashMap<>();
     private final Map<Expression, Scope.Column> starColumns = new IdentityHashMap<>();
-    private @Nullable Set<Expr> rowKeys;
+    private final Set<VersionColumn> systemColumns = EnumSet.noneOf(VersionColumn.class);
+    private @Nullable Query cursorQuery;
+    private boolean mayLackSystemColumn;
     private @Nullable Map<Expr, Expression> syntax;
     private List<StoredQuery.Source> sources = List.of();
     private @Nullable Resolution resolution;
@@ -221,24 +225,36 @@ public final class Binding {
         return index >= 0 && index < sources.size() ? sources.get(index) : null;
     }
 
-    /// Gives the tables of the statement, but not those inside views, the column `ctid`.
-    public void exposeRowKeys() {
-        rowKeys = Collections.newSetFromMap(new IdentityHashMap<>());
+    /// Gives the tables of the statement, but not those inside views, these columns.
+    public void expose(Set<VersionColumn> columns) {
+        systemColumns.addAll(columns);
     }
 
-    public boolean exposesRowKeys() {
-        return rowKeys != null;
+    /// Notes a bare name in a subquery. It may have been found further out, where a system column would come first.
+    public void noteNameInSubquery(String name) {
+        mayLackSystemColumn |=
+                Stream.of(VersionColumn.values())
+                        .anyMatch(column -> column.descriptor().name().equals(name));
     }
 
-    /// Notes a reference to `ctid`.
-    public void noteRowKey(Expr reference) {
-        if (rowKeys != null) {
-            rowKeys.add(reference);
-        }
+    public boolean mayLackSystemColumn() {
+        return mayLackSystemColumn;
     }
 
-    public boolean isRowKey(Expr reference) {
-        return rowKeys != null && rowKeys.contains(reference);
+    /// The table with the system columns that the statement can name.
+    public TableDescriptor exposed(TableDescriptor table) {
+        return table.withSystemColumns(systemColumns);
+    }
+
+    /// Makes the query return the `ctid` of its rows after its own columns, for WHERE CURRENT OF.
+    public void trackRowsOf(Query query) {
+        cursorQuery = query;
+        systemColumns.add(VersionColumn.CTID);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    public boolean tracksRowsOf(Query query) {
+        return query == cursorQuery;
     }
 
     /// Binds a statement or a query. The outermost one is what [#namesQualified] searches.

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Turns a query block into groups: first [#collect] what its expressions need, then make the
 /// relation, then [#regrouped] each expression over it.
@@ -199,7 +200,8 @@ public final class Grouping {
     }
 
     private static boolean has(Scope.Table table, Expr.ColumnRef column) {
-        return table.row().stream().anyMatch(each -> each.expr().equals(column));
+        return Stream.concat(table.row().stream(), table.hidden().stream())
+                .anyMatch(each -> each.expr().equals(column));
     }
 
     private RuntimeException ungrouped(Expr.ColumnRef column, Inside inside) {

@@ -6,22 +6,21 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
+import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
-/// The columns that every relation has without showing them. Of PostgreSQL's there is `tableoid`; the
-/// others tell of its storage.
+/// The columns that every relation has without showing them.
 public final class SystemColumns {
-    /// The column number of `ctid`, which it keeps in the output of a subquery.
-    public static final int ROW_KEY_NUMBER = -1;
 
-    private static final String ROW_KEY = "ctid";
     private static final String CATALOG_VERSION = "xmin";
 
     private SystemColumns() {}
@@ -50,24 +49,24 @@ public final class SystemColumns {
         }
     }
 
-    /// `ctid`: the key of the row, which a scan with keys returns behind the columns.
+    /// A column that the table's descriptor has.
     ///
     /// @param relation the oid of the table or partition as it was named
-    public static Scope.Column rowKey(TableDescriptor table, long relation, String alias) {
+    public static Scope.Column derived(
+            VersionColumn column, TableDescriptor table, long relation, String alias) {
         return new Scope.Column(
-                ROW_KEY,
-                new Expr.ColumnRef(table.columns().size(), SqlType.BYTEA),
+                column.descriptor().name(),
+                new Expr.ColumnRef(table.positionOf(column.id()), column.descriptor().type()),
                 relation,
-                ROW_KEY_NUMBER,
+                column.id(),
                 alias);
     }
 
-    public static boolean isRowKey(Scope.Column column) {
-        return column.name().equals(ROW_KEY);
-    }
-
-    public static boolean namesRowKey(Statement statement) {
-        return hasReference(statement, column -> column.last().equals(ROW_KEY));
+    public static Set<VersionColumn> namedBy(Statement statement) {
+        Set<VersionColumn> named = EnumSet.allOf(VersionColumn.class);
+        named.removeIf(column ->
+                !hasReference(statement, each -> each.last().equals(column.descriptor().name())));
+        return named;
     }
 
     static boolean hasReference(Node root, Predicate<Expression.ColumnReference> matches) {
@@ -127,7 +126,7 @@ public final class SystemColumns {
 
     /// Whether a column of [#of] is NULL where an outer join found no row.
     public static boolean tellsAbsence(Scope.Column column) {
-        return isRowKey(column)
+        return VersionColumn.withId(column.number()) != null
                 || (column.expr() instanceof Expr.Case value
                         && value.children().getFirst() instanceof Expr.IsNull present
                         && present.negated());

@@ -138,6 +138,11 @@ public record ColumnDescriptor(
         return generation != Generation.NONE;
     }
 
+    /// Whether it is a [VersionColumn].
+    public boolean isSystem() {
+        return id < 0;
+    }
+
     public boolean isHidden() {
         return generation == Generation.HIDDEN;
     }

@@ -1,6 +1,7 @@
 package io.quorate.sql.ddl.statistics;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
@@ -108,6 +109,8 @@ final class TableAnalysis {
                         ? SqlType.INT8
                         : Pushdown.isPortable(type) && !expands(type) ? type : SqlType.BYTEA;
         return switch (source) {
+            case ColumnSource.Derived _ ->
+                    throw Check.unreachable("a stored table has no system column");
             case ColumnSource.Key key ->
                     new ColumnSource.Key(key.position(), known == SqlType.INT8 ? known : type);
             case ColumnSource.Stored stored ->

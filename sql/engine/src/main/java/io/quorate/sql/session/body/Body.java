@@ -574,7 +574,7 @@ final class Body implements BodyRunner {
     public BodyRows open(BodyStatement statement, Variables variables) {
         beginStatement();
         try {
-            Opened opened = portalOf(statement, variables);
+            Opened opened = portalOf(statement, (BodyPlan) statement, variables);
             Portal portal = opened.portal();
             if (portal instanceof QueryPortal query) {
                 query.declare();
@@ -613,10 +613,12 @@ final class Body implements BodyRunner {
     private record Opened(StatementHandle description, Portal portal) {}
 
     /// For a statement that returns rows. It has not begun.
-    private Opened portalOf(BodyStatement statement, Variables variables) {
+    ///
+    /// @param plan what runs for it
+    private Opened portalOf(BodyStatement statement, BodyPlan plan, Variables variables) {
         ClientStatements client = bodies.client();
         boolean hasPlan = StatementKinds.hasPlan(statement.tree());
-        RowStatement planned = hasPlan ? rowStatement((BodyPlan) statement, variables) : null;
+        RowStatement planned = hasPlan ? rowStatement(plan, variables) : null;
         StatementHandle description =
                 hasPlan
                         ? StatementHandle.ofUtility(
@@ -699,7 +701,7 @@ final class Body implements BodyRunner {
         beginCursorStatement();
         runner.requireSessionTransaction();
         try {
-            Opened opened = portalOf(query, variables);
+            Opened opened = portalOf(query, ((BodyPlan) query).ofCursor(), variables);
             return bodies.cursors().open(name, opened.description(), opened.portal(), scrolls);
         } finally {
             bodies.noteChange();

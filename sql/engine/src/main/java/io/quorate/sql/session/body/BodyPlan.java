@@ -17,7 +17,10 @@ import io.quorate.sql.nested.Variables;
 import io.quorate.sql.nested.Variables.Variable;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.cast.TypedLiteral;
@@ -35,6 +38,7 @@ final class BodyPlan implements BodyStatement, BodyExpression {
     private final Statement tree;
     private final @Nullable Part part;
     private boolean rereadsLiterals;
+    private @Nullable BodyPlan ofCursor;
     private @Nullable StoredQuery stored;
     private @Nullable Bound bound;
     private @Nullable BodyType lastType;
@@ -75,6 +79,22 @@ final class BodyPlan implements BodyStatement, BodyExpression {
     BodyPlan storedAs(StoredQuery statement) {
         stored = statement;
         return this;
+    }
+
+    /// The statement as a cursor runs it: a query also returns what WHERE CURRENT OF needs.
+    BodyPlan ofCursor() {
+        if (ofCursor == null) {
+            ofCursor =
+                    tree instanceof Query query
+                            ? new BodyPlan(
+                                    kind,
+                                    text,
+                                    new UtilityStatement.DeclareCursor(
+                                            new Name("", 0), false, null, false, false, query, 0),
+                                    null)
+                            : this;
+        }
+        return ofCursor;
     }
 
     String kind() {

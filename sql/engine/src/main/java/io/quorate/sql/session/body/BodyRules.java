@@ -73,7 +73,11 @@ final class BodyRules {
     }
 
     static String commandOf(BodyStatement statement, PhysicalPlan plan) {
-        return statement.tree() instanceof Query query && !query.locking().isEmpty()
+        Statement tree =
+                statement.tree() instanceof UtilityStatement.DeclareCursor cursor
+                        ? cursor.query()
+                        : statement.tree();
+        return tree instanceof Query query && !query.locking().isEmpty()
                 ? "SELECT FOR " + query.locking().getFirst().strength().name().replace('_', ' ')
                 : plan.kind().name();
     }

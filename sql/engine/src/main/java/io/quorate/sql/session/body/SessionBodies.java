@@ -1,5 +1,6 @@
 package io.quorate.sql.session.body;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -36,6 +37,7 @@ public final class SessionBodies implements Bodies {
     private final Workspaces workspaces;
     private final BodyCache cache;
     private final BodyCursors cursors;
+    private final Cursors sessionCursors;
 
     /// Null in a delegate.
     private @Nullable ClientStatements client;
@@ -69,6 +71,7 @@ public final class SessionBodies implements Bodies {
         this.planner = planner;
         this.memory = memory;
         this.workspaces = workspaces;
+        this.sessionCursors = sessionCursors;
         cache = new BodyCache(memory.plans());
         cursors = new BodyCursors(sessionCursors, session.transactions());
     }
@@ -86,6 +89,11 @@ public final class SessionBodies implements Bodies {
     @Override
     public void requireSessionTransaction() {
         runner.requireSessionTransaction();
+    }
+
+    @Override
+    public @Nullable ByteSlice currentRowKey(String cursor, long tableOid, Schema schema) {
+        return sessionCursors.currentRowKey(cursor, tableOid, schema);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.TypeBinary;
+import io.quorate.sql.type.tid.RowPositions;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,8 @@ final class CopyOut implements CopyOutSource {
         format = session.format();
         this.columns = columns;
         this.source = source;
-        encoder = new CopyEncoder(options, columns, format);
+        // Another session may restore the text, and would not know this one's positions.
+        encoder = new CopyEncoder(options, columns, format.withPositions(RowPositions.NONE));
         this.options = options;
         headerDue = options.header() || options.binary();
         endDue = options.binary();

@@ -1,9 +1,12 @@
 package io.quorate.sql.session.portal;
 
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.api.Prepared;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.OpenCursor;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.parse.ast.SessionStatement;
@@ -133,6 +136,19 @@ public final class Cursors implements PortalOwner, TransactionListener {
                     ErrorCode.INVALID_CURSOR_NAME, "cursor \"" + name + "\" does not exist");
         }
         return portal;
+    }
+
+    /// See [io.quorate.sql.function.CallContext#currentRowKey].
+    public @Nullable ByteSlice currentRowKey(String name, long tableOid, Schema schema) {
+        NamedPortal portal = require(name);
+        if (Check.present(open.get(name), "it was found").lifetime() == Lifetime.SESSION) {
+            throw portal.invalidState("is held from a previous transaction");
+        }
+        if (!(portal instanceof DeclaredCursor cursor)) {
+            throw portal.invalidState("was not opened by DECLARE or OPEN");
+        }
+        return cursor.currentRowKey(
+                Check.present(schema.relation(tableOid), "it is being changed"), schema);
     }
 
     /// For `pg_cursors`, without the unnamed portal.

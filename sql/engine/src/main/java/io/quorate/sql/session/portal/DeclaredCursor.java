@@ -1,11 +1,23 @@
 package io.quorate.sql.session.portal;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.UtilityStatement.Fetch;
+import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.type.value.Tids;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A cursor made by DECLARE. It computes rows as they are fetched. A scrollable one also keeps them, in
@@ -83,6 +95,48 @@ public final class DeclaredCursor extends NamedPortal {
         }
     }
 
+    /// The key of the table's current row, from the [columns][CursorRows] that follow the visible ones.
+    @Nullable ByteSlice currentRowKey(Relation table, Schema schema) {
+        if (!(source instanceof RowPortal portal
+                && ((StatementHandle) statement()).statement() instanceof Query query)) {
+            throw invalidState("is not a SELECT query");
+        }
+        List<OutputColumn> all = portal.plan().physical().columns();
+        int[] slots =
+                IntStream.range(columns().size(), all.size())
+                        .filter(slot -> includes(all.get(slot).tableOid(), table, schema))
+                        .toArray();
+        if (slots.length != 1) {
+            String problem =
+                    slots.length > 1
+                            ? "has multiple FOR UPDATE/SHARE references to"
+                            : query.locking().isEmpty()
+                                    ? "is not a simply updatable scan of"
+                                    : "does not have a FOR UPDATE/SHARE reference to";
+            throw invalidState(problem + " table \"" + table.name() + "\"");
+        }
+        if (failed) {
+            throw notRunnable();
+        }
+        if (current == null) {
+            throw invalidState("is not positioned on a row");
+        }
+        return current[slots[0]] instanceof ByteSlice tid ? Tids.keyOf(tid) : null;
+    }
+
+    /// Whether the table is the scanned one, or one of its partitions or inheritors.
+    private static boolean includes(long scanned, Relation table, Schema schema) {
+        TableDescriptor root = schema.table(scanned);
+        return scanned == table.oid()
+                || (root != null
+                        && Hierarchy.tree(root, schema).stream()
+                                .anyMatch(member -> member.oid() == table.oid()));
+    }
+
+    private @Nullable Object[] visible(@Nullable Object[] row) {
+        return row.length > columns().size() ? Arrays.copyOf(row, columns().size()) : row;
+    }
+
     private Portal jump(long target, boolean move) {
         if (target < position && !scrollable) {
             throw forwardOnly();
@@ -122,7 +176,7 @@ public final class DeclaredCursor extends NamedPortal {
             if (current == null) {
                 break;
             }
-            sink.row(current);
+            sink.row(visible(current));
             Cancellation.step();
             read++;
         }
@@ -139,7 +193,7 @@ public final class DeclaredCursor extends NamedPortal {
                     }
                     current = row;
                     position++;
-                    sink.row(row);
+                    sink.row(visible(row));
                 });
         return position - before;
     }

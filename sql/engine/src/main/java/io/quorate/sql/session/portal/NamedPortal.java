@@ -69,6 +69,11 @@ public abstract sealed class NamedPortal implements Portal permits BoundPortal, 
         }
     }
 
+    QuorateException invalidState(String predicate) {
+        return new QuorateException(
+                ErrorCode.INVALID_CURSOR_STATE, "cursor \"" + name + "\" " + predicate);
+    }
+
     QuorateException notRunnable() {
         return new QuorateException(
                 ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,

@@ -29,6 +29,7 @@ import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.type.ObjectNames;
+import io.quorate.sql.type.tid.RowPositions;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
@@ -281,7 +282,11 @@ public final class SessionSlots implements AutoCloseable {
                                 () -> services.slots().update(slot, Slot::requireValid).restart()),
                 new WantedPublications(publications(options), pastReplication()),
                 filters,
-                options.isBinary() ? null : session.format().withNames(ObjectNames.NONE),
+                options.isBinary()
+                        ? null
+                        : session.format()
+                                .withNames(ObjectNames.NONE)
+                                .withPositions(RowPositions.NONE),
                 options.wantsMessages());
     }
 

@@ -1,7 +1,10 @@
 package io.quorate.sql.session.runner;
 
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.nested.BodyRunner;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the bodies of a session's routines.
 public interface Bodies {
@@ -16,4 +19,7 @@ public interface Bodies {
 
     /// For a built-in function that writes. See [StatementRunner#requireSessionTransaction].
     void requireSessionTransaction();
+
+    /// See [io.quorate.sql.function.CallContext#currentRowKey].
+    @Nullable ByteSlice currentRowKey(String cursor, long tableOid, Schema schema);
 }

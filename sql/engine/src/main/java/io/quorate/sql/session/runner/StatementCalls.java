@@ -1,5 +1,6 @@
 package io.quorate.sql.session.runner;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.RandomSource;
 import io.quorate.sql.api.Session.Notice;
@@ -96,6 +97,12 @@ record StatementCalls(
             Consumer<@Nullable Object[]> action) {
         requireGateway();
         QueryArguments.forEachRow(this, query, columns, mismatch, action);
+    }
+
+    @Override
+    public @Nullable ByteSlice currentRowKey(String cursor, long tableOid) {
+        requireGateway();
+        return functions.bodies().get().currentRowKey(cursor, tableOid, schema);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SessionFormat.IntervalStyle;
 import io.quorate.sql.type.datetime.Zones;
+import io.quorate.sql.type.tid.RowPositions;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +38,7 @@ public final class DerivedSettings {
     private final Settings settings;
     private final BiFunction<Schema, List<String>, ObjectNames> names;
     private final SessionRoles roles;
+    private final RowPositions positions;
     private @Nullable Read read;
     private @Nullable Path path;
     private @Nullable Made made;
@@ -60,7 +62,9 @@ public final class DerivedSettings {
     public DerivedSettings(
             Settings settings,
             BiFunction<Schema, List<String>, ObjectNames> names,
-            SessionRoles roles) {
+            SessionRoles roles,
+            RowPositions positions) {
+        this.positions = positions;
         this.roles = roles;
         this.settings = settings;
         this.names = names;
@@ -146,6 +150,7 @@ public final class DerivedSettings {
                 Integer.parseInt(settings.require("extra_float_digits")),
                 settings.require("bytea_output").equals("hex"),
                 0,
-                ObjectNames.NONE);
+                ObjectNames.NONE,
+                positions);
     }
 }

@@ -31,6 +31,7 @@ import io.quorate.sql.textsearch.catalog.TextSearchObject;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.tid.RowPositions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -53,6 +54,7 @@ public final class SessionScope {
             Settings settings,
             SessionTransaction transactions,
             ClusterUsage clusterUsage,
+            RowPositions positions,
             BiFunction<Schema, List<String>, ObjectNames> names) {
         this.login = login;
         this.settings = settings;
@@ -63,7 +65,7 @@ public final class SessionScope {
         roles =
                 new SessionRoles(
                         settings, transactions.visibleSchema()::newestSchema, login.role());
-        derived = new DerivedSettings(settings, names, roles);
+        derived = new DerivedSettings(settings, names, roles, positions);
         settings.qualifyConfigurationsWith(name -> qualifiedConfiguration(name, names));
     }
 

@@ -1,8 +1,11 @@
 package io.quorate.sql.session.utility;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.query.CursorRows;
 import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.parse.ast.Query;
@@ -14,14 +17,17 @@ import io.quorate.sql.session.portal.RowPortal;
 import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.Savepoints;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.type.value.HeapSize;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// DECLARE, FETCH, MOVE and CLOSE.
 final class CursorStatements {
+    private final SessionScope session;
     private final RowPortals portals;
     private final SessionMemory memory;
     private final TransactionBlock block;
@@ -29,10 +35,9 @@ final class CursorStatements {
     private final Cursors cursors;
 
     CursorStatements(
-            SessionTransaction transactions,
-            RowPortals portals,
-            SessionMemory memory,
-            Cursors cursors) {
+            SessionScope session, RowPortals portals, SessionMemory memory, Cursors cursors) {
+        this.session = session;
+        SessionTransaction transactions = session.transactions();
         this.portals = portals;
         this.memory = memory;
         block = transactions.block();
@@ -53,12 +58,21 @@ final class CursorStatements {
                     "DECLARE CURSOR can only be used in transaction blocks");
         }
         cursors.requireFree(name);
-        StatementHandle statement =
-                portals.planner().prepare(text, declare.query(), types).asInner();
+        StatementHandle statement = portals.planner().prepare(text, declare, types).asInner();
         memory.shareTree(statement);
         RowPortal query = portals.open(statement, values);
         boolean scrollable = !Boolean.FALSE.equals(declare.scroll());
-        DeclaredCursor cursor = new DeclaredCursor(cursors, name, statement, query, scrollable);
+        List<OutputColumn> visible =
+                Check.present(statement.outputs(), "it is a query").stream()
+                        .filter(column -> !column.name().equals(CursorRows.COLUMN_NAME))
+                        .toList();
+        DeclaredCursor cursor =
+                new DeclaredCursor(
+                        cursors,
+                        name,
+                        StatementHandle.ofUtility(session, declare.query(), text, visible),
+                        query,
+                        scrollable);
         try {
             query.declare();
             if (!query.isStable()) {
@@ -68,7 +82,11 @@ final class CursorStatements {
             cursor.close();
             throw failure;
         }
-        cursors.add(cursor, HeapSize.of(values), declare.hold(), savepoints.count());
+        cursors.add(
+                cursor,
+                HeapSize.of(values) + statement.treeBytes() + statement.planBytes(),
+                declare.hold(),
+                savepoints.count());
         return "DECLARE CURSOR";
     }
 

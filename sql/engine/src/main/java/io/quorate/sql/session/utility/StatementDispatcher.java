@@ -112,7 +112,7 @@ public final class StatementDispatcher implements ClientStatements {
         settings = new SettingStatements(session, services.meta());
         snapshots = new Snapshots(session, services, portals);
         transactionStatements = new TransactionStatements(session, runner, settings, snapshots);
-        cursors = new CursorStatements(transactions, portals, memory, openCursors);
+        cursors = new CursorStatements(session, portals, memory, openCursors);
         prepared = new PrepareStatements(session, planner, runner, named);
         explanations = new Explanations(session, portals, cachedPlans, prepared, services.env());
         nodes = new NodeStatements(services.env(), services.meta(), transactions);

@@ -87,6 +87,7 @@ record CachedColumns(
         return switch (source) {
             case ColumnSource.Key key -> -1 - key.position();
             case ColumnSource.Stored stored -> stored.columnId();
+            case ColumnSource.Derived derived -> Integer.MIN_VALUE - derived.column().id();
         };
     }
 

@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.SortKey;
+import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.RuntimeFilter;
@@ -24,6 +25,8 @@ public final class FragmentCodec {
 
     private static final int KEY = 1;
     private static final int STORED = 2;
+    private static final int CTID = 3;
+    private static final int XMIN = 4;
     private static final int ROWS = 1;
     private static final int GROUPS = 2;
     private static final int SAMPLE = 3;
@@ -47,6 +50,12 @@ public final class FragmentCodec {
                     out.putByte(KEY);
                     out.putVarInt(key.position());
                 }
+                case ColumnSource.Derived derived ->
+                        out.putByte(
+                                switch (derived.column()) {
+                                    case CTID -> CTID;
+                                    case XMIN -> XMIN;
+                                });
                 case ColumnSource.Stored stored -> {
                     out.putByte(STORED);
                     out.putVarInt(stored.columnId());
@@ -120,6 +129,8 @@ public final class FragmentCodec {
             columns.add(
                     switch (kind) {
                         case KEY -> new ColumnSource.Key(in.getVarInt(), type);
+                        case CTID -> new ColumnSource.Derived(VersionColumn.CTID);
+                        case XMIN -> new ColumnSource.Derived(VersionColumn.XMIN);
                         case STORED ->
                                 new ColumnSource.Stored(
                                         in.getVarInt(),

@@ -6,12 +6,14 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.RowLock;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.DuplicateKey;
@@ -21,9 +23,11 @@ import io.quorate.sql.exec.runtime.NestedChanges;
 import io.quorate.sql.feed.log.TableCapture;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.IndexTerms;
+import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.Types;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
@@ -72,7 +76,7 @@ final class RowWriter implements TableWriter {
 
     @Override
     public @Nullable Object[] own(@Nullable Object[] row) {
-        return changed.generated().isEmpty() ? row : row.clone();
+        return changed.generated().isEmpty() && !rows.readsSystemColumns() ? row : row.clone();
     }
 
     @Override
@@ -267,7 +271,7 @@ final class RowWriter implements TableWriter {
 
     @Override
     public void insert(ByteSlice key, @Nullable Object[] row, List<IndexDescriptor> absent) {
-        ByteSlice value = rows.rowValue(row);
+        ByteSlice value = newVersion(key, row);
         if (table.hasHiddenRowId()) {
             // The key has the start timestamp in it, so nobody else has written it.
             transaction.overwrite(key, value, transaction.start());
@@ -290,6 +294,26 @@ final class RowWriter implements TableWriter {
         }
         pending.inserted(changed, key, row);
         noteInserted(key, row);
+    }
+
+    /// Encodes a row that is being written, and sets its system columns for RETURNING.
+    private ByteSlice newVersion(ByteSlice key, @Nullable Object[] row) {
+        boolean storesWriter =
+                ClusterFeature.ROW_WRITERS.isActiveAt(frame.context().clusterVersion());
+        if (!storesWriter && rows.reads(VersionColumn.XMIN)) {
+            throw ClusterFeature.ROW_WRITERS.refusal();
+        }
+        ByteSlice value = storesWriter ? rows.rowValue(row, writerId()) : rows.rowValue(row);
+        rows.setSystemColumns(key, value, row);
+        return value;
+    }
+
+    private long writerId() {
+        if (transaction.startedAt() == null) {
+            // The write needs a snapshot too. In this order, one timestamp serves as both.
+            transaction.readTimestamp();
+        }
+        return Types.xid(transaction.start().value());
     }
 
     /// A function of the statement may have taken the key since it was found absent.
@@ -416,7 +440,7 @@ final class RowWriter implements TableWriter {
         }
         // The old row was buffered between the halves without its hidden generated columns.
         computeOld(oldRow, newRow);
-        ByteSlice newValue = rows.rowValue(newRow);
+        ByteSlice newValue = newVersion(newKey, newRow);
         if (oldKey.equals(newKey)) {
             transaction.put(newKey, newValue);
         } else {
@@ -458,7 +482,8 @@ final class RowWriter implements TableWriter {
     private void requireCurrent(ByteSlice key, @Nullable Object[] row, String verb) {
         if (transaction.isWrittenByNested(key)) {
             transaction.showNestedWrites();
-            if (!rows.rowValue(row).equals(frame.run().latest().get(key))) {
+            ByteSlice latest = frame.run().latest().get(key);
+            if (latest == null || !rows.rowValue(row).equals(RowVersions.withoutWriter(latest))) {
                 throw NestedChanges.alreadyModified(verb);
             }
         }

@@ -131,7 +131,9 @@ final class TreeWriter implements TableWriter {
     @Override
     public void insert(ByteSlice key, @Nullable Object[] row, List<IndexDescriptor> absent) {
         Member member = tree.memberOf(key);
-        writerOf(member).insert(key, indexed(member, row), absent);
+        @Nullable Object[] stored = indexed(member, row);
+        writerOf(member).insert(key, stored, absent);
+        copyBack(member, stored, row);
     }
 
     @Override
@@ -163,9 +165,11 @@ final class TreeWriter implements TableWriter {
         Member from = tree.memberOf(oldKey);
         Member to = tree.memberOf(newKey);
         if (from.number() == to.number()) {
-            writerOf(to).writeNew(oldKey, stored(to, oldRow), newKey, indexed(to, newRow));
+            @Nullable Object[] stored = indexed(to, newRow);
+            writerOf(to).writeNew(oldKey, stored(to, oldRow), newKey, stored);
+            copyBack(to, stored, newRow);
         } else {
-            writerOf(to).insert(newKey, indexed(to, newRow));
+            insert(newKey, newRow);
             frame.run()
                     .checks()
                     .moved(tableOf(from), tableOf(to), stored(from, oldRow), stored(from, newRow));

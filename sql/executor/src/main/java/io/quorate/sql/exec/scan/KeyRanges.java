@@ -18,6 +18,8 @@ import io.quorate.sql.row.KeyParts;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.value.Tids;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -188,7 +190,8 @@ public final class KeyRanges {
     private List<ByteSlice> rowKeys() {
         KeyRange table = Keys.ofIndex(rows.table(), span.index());
         List<ByteSlice> keys = new ArrayList<>();
-        for (Scalar operand : span.columns().getFirst().getFirst().operands()) {
+        IndexAccess.Constraint named = span.columns().getFirst().getFirst();
+        for (Scalar operand : named.operands()) {
             Object value = frame.evaluate(operand, row);
             for (Object each :
                     value instanceof SqlArray array
@@ -196,8 +199,13 @@ public final class KeyRanges {
                             : new @Nullable Object[] {value}) {
                 Cancellation.step();
                 StatementMemory.need(KEY_BYTES * keys.size());
-                if (each instanceof ByteSlice key && table.contains(key)) {
-                    keys.add(key);
+                if (each instanceof ByteSlice given) {
+                    Tids.requireRow(given);
+                    ByteSlice key =
+                            named.type().sameTypeAs(SqlType.TID) ? Tids.keyOf(given) : given;
+                    if (table.contains(key)) {
+                        keys.add(key);
+                    }
                 }
             }
         }

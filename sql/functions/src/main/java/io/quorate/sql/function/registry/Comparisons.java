@@ -1,10 +1,12 @@
 package io.quorate.sql.function.registry;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.value.Datums;
+import io.quorate.sql.type.value.Tids;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,7 @@ public final class Comparisons {
         all(registry, "char%s", SqlType.CHAR);
         all(registry, "bpchar%s", SqlType.BPCHAR);
         all(registry, "bytea%s", SqlType.BYTEA);
+        all(registry, "tid%s", (c, a, b) -> Tids.compare((ByteSlice) a, (ByteSlice) b));
         all(registry, "date_%s", SqlType.DATE);
         all(registry, "time_%s", SqlType.TIME);
         all(registry, "timestamp_%s", SqlType.TIMESTAMP);

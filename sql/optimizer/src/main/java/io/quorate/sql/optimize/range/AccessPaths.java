@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.plan.TermCondition;
 import io.quorate.sql.row.IndexTerms;
@@ -202,13 +203,19 @@ public final class AccessPaths {
                 : Expr.Constant.TRUE;
     }
 
-    /// Null unless the conjunct lists values of `ctid`, which follows the columns in a scan with keys.
+    /// Null unless the conjunct lists values of `ctid`, or keys for `ctid::bytea`.
     private @Nullable AccessPath byRowKey(Expr conjunct, List<Expr> conjuncts) {
-        Expr.ColumnRef rowKey =
-                new Expr.ColumnRef(firstSlot + table.columns().size(), SqlType.BYTEA);
-        if (!Exprs.any(conjunct, rowKey::equals) || isGiven.test(rowKey)) {
+        int position = table.positionOf(VersionColumn.CTID.id());
+        if (position < 0) {
             return null;
         }
+        Expr ctid = new Expr.ColumnRef(firstSlot + position, SqlType.TID);
+        if (!Exprs.any(conjunct, ctid::equals)) {
+            return null;
+        }
+        Expr key = Exprs.rowKey(ctid);
+        boolean namesKeys = Exprs.any(conjunct, key::equals);
+        Expr rowKey = namesKeys ? key : ctid;
         KeyPredicates predicates =
                 new KeyPredicates(
                         List.of(new KeyColumn(rowKey, true, ColumnOrder.ASCENDING)), isGiven);
@@ -222,7 +229,10 @@ public final class AccessPaths {
             spans.add(Span.ofRowKeys(table.primary(), term.atoms().getFirst()));
         }
         List<Expr> rest = new ArrayList<>(conjuncts);
-        rest.remove(conjunct);
+        // A tid also names a version of the row, which remains to be compared.
+        if (namesKeys) {
+            rest.remove(conjunct);
+        }
         return new AccessPath(
                 table.primary(),
                 spans,

@@ -1,5 +1,6 @@
 package io.quorate.sql.type.cast;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.json.Json;
@@ -29,6 +30,7 @@ import io.quorate.sql.type.numeric.NumberText;
 import io.quorate.sql.type.numeric.Numeric;
 import io.quorate.sql.type.value.Multirange;
 import io.quorate.sql.type.value.Range;
+import io.quorate.sql.type.value.Tids;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Function;
@@ -79,7 +81,7 @@ final class Coercions {
                 case TIMETZ, ARRAY, RECORD, ENUM -> true;
                 case INTERVAL -> true;
                 case BIT, VARBIT, UNSIGNED8, MONEY -> false;
-                case CUSTOM -> false;
+                case CUSTOM -> type.sameTypeAs(SqlType.TID);
                 case RANGE, MULTIRANGE -> true;
                 case BOOL, INT2, INT4, INT8, NUMERIC, TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME ->
                         false;
@@ -163,6 +165,9 @@ final class Coercions {
 
     /// The conversion for a row of `pg_cast` that is neither by text nor as it stands among strings.
     static Coercion between(SqlType source, SqlType target) {
+        if (source.sameTypeAs(SqlType.TID)) {
+            return pure(value -> Tids.keyOf((ByteSlice) value));
+        }
         return switch (source.kind()) {
             case BOOL -> ofBool(target);
             case INT2, INT4, INT8 -> ofInteger(target);

@@ -88,7 +88,7 @@ public final class TypeBinary {
                 writer.putLong(((UUID) value).getLeastSignificantBits());
             }
             case ARRAY, VECTOR -> encodeArray((SqlArray) value, writer, format);
-            case CUSTOM -> ValueForms.of(type).write(value, writer);
+            case CUSTOM -> ValueForms.of(type).send(value, writer, format);
             case RANGE -> RangeBytes.send((Range) value, writer, format);
             case MULTIRANGE -> RangeBytes.send((Multirange) value, writer, format);
             case RECORD -> encodeRecord((List<?>) value, writer, format);
@@ -162,7 +162,7 @@ public final class TypeBinary {
             }
             case ARRAY -> readArray(type, reader, format);
             case VECTOR -> readArray(type, reader, format);
-            case CUSTOM -> ValueForms.of(type).read(reader);
+            case CUSTOM -> ValueForms.of(type).receive(reader, format);
             case RANGE -> RangeBytes.receive(type, reader, format);
             case MULTIRANGE -> RangeBytes.receiveSet(type, reader, format);
             case RECORD ->

@@ -71,7 +71,7 @@ public final class TypeText {
             case INTERVAL -> IntervalText.format((Interval) value, format.intervalStyle());
             case ARRAY -> ArrayText.format((SqlArray) value, format);
             case VECTOR -> encodeVector((SqlArray) value, format);
-            case CUSTOM -> ValueForms.of(type).format(value);
+            case CUSTOM -> ValueForms.of(type).format(value, format);
             case RANGE -> RangeText.format((Range) value, format);
             case MULTIRANGE -> RangeText.format((Multirange) value, format);
             case RECORD -> encodeRecord((List<?>) value, format);
@@ -166,7 +166,7 @@ public final class TypeText {
                     case JSONPATH -> JsonPath.parse(text);
                     case ARRAY -> ArrayText.parse(text, elementOf(type), format);
                     case VECTOR -> decodeVector(type, text, format);
-                    case CUSTOM -> ValueForms.of(type).parse(text);
+                    case CUSTOM -> ValueForms.of(type).parse(text, format);
                     case RANGE -> RangeText.parseRange(type, text, format);
                     case MULTIRANGE -> RangeText.parseMultirange(type, text, format);
                     case RECORD -> {

@@ -31,6 +31,7 @@ public final class ValueForms {
                     Map.entry(TextSearchTypes.TSQUERY.oid(), new TsQueryForm()),
                     Map.entry(SnapshotTypes.PG_SNAPSHOT.oid(), new XidSnapshotForm()),
                     Map.entry(SnapshotTypes.TXID_SNAPSHOT.oid(), new XidSnapshotForm()),
+                    Map.entry(SqlType.TID.oid(), new TidForm()),
                     Map.entry(NetworkTypes.INET.oid(), new InetForm(NetworkTypes.INET)),
                     Map.entry(NetworkTypes.CIDR.oid(), new InetForm(NetworkTypes.CIDR)),
                     Map.entry(NetworkTypes.MACADDR.oid(), new MacAddressForm(NetworkTypes.MACADDR)),

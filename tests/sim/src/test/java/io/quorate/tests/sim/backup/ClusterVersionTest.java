@@ -163,6 +163,11 @@ final class ClusterVersionTest {
                         .hasMessage("this backup needs cluster version 4");
                 assertThat(old.isClosedForRestore(0)).isFalse();
                 old.sql("CREATE TABLE t (k int PRIMARY KEY, v int, UNIQUE (k, v))");
+                old.sql("INSERT INTO t VALUES (1), (2)");
+                assertThat(
+                                old.sql(
+                                        "DELETE FROM t WHERE ctid = (SELECT max(ctid) FROM t) RETURNING k"))
+                        .containsExactly("2");
                 old.sql(
                         "CREATE VIEW w AS TABLE t; CREATE FUNCTION f(w) RETURNS w LANGUAGE sql AS 'SELECT $1'");
                 for (String statement :
@@ -175,6 +180,7 @@ final class ClusterVersionTest {
                                 "CREATE PROCEDURE p(w[]) LANGUAGE sql AS ''",
                                 "CREATE PROCEDURE p(pg_class) LANGUAGE sql AS ''",
                                 "ALTER TABLE t SET (colocate = off)",
+                                "UPDATE t SET v = 1 WHERE xmin <> '0'",
                                 "CREATE TABLE u () WITH (colocation_group = a)",
                                 "CREATE EXTENSION ltree",
                                 "CREATE INDEX ON t USING gist (int4range(k, v))",

@@ -39,7 +39,8 @@ final class Features {
                     new Feature(0.4, Features::lists),
                     new Feature(0.4, Features::pages),
                     new Feature(0.4, Features::tableFunction),
-                    new Feature(0.35, Features::hashBuckets));
+                    new Feature(0.35, Features::hashBuckets),
+                    new Feature(0.3, Features::rowVersions));
 
     private Features() {}
 
@@ -193,6 +194,40 @@ final class Features {
         // comes first.
         String copy = "COPY {table} (id, r, u, n) FROM STDIN < ";
         g.rule("write", copy + "{free},{key},{free},{amount}", copy + "4,{old},4,1 3,{old},3,2");
+    }
+
+    /// A token is kept in a setting, since its value differs between the databases.
+    private static void rowVersions(Grammar g) {
+        String table = g.anyTable();
+        String row = "id = " + g.oneOf("1", "2");
+        String read =
+                "SELECT n, set_config('app.token', xmin::text, true) <> '' FROM %s WHERE %s; "
+                        .formatted(table, row);
+        String unchanged =
+                " WHERE "
+                        + row
+                        + " AND xmin::text = current_setting('app.token', true) RETURNING n";
+        g.rule(
+                "block",
+                read + "UPDATE " + table + " SET {set}" + unchanged,
+                read + "DELETE FROM " + table + unchanged);
+        g.rule(
+                "write",
+                "UPDATE " + table + " SET n = n WHERE " + row,
+                "DO 'DECLARE c CURSOR FOR SELECT n FROM %1$s WHERE %2$s FOR UPDATE;BEGIN FOR x IN c LOOP UPDATE %1$s SET n = x.n + 1 WHERE CURRENT OF c;END LOOP;END'"
+                        .formatted(table, row));
+        if (g.partitioned.isEmpty()) {
+            String cursor =
+                    "DECLARE d CURSOR FOR SELECT id, n FROM %s WHERE %s FOR {strength}; FETCH 1 FROM d; "
+                            .formatted(table, row);
+            g.rule(
+                    "block",
+                    cursor
+                            + "UPDATE "
+                            + table
+                            + " SET {set} WHERE CURRENT OF d RETURNING n; CLOSE d",
+                    cursor + "DELETE FROM " + table + " WHERE CURRENT OF d; CLOSE d");
+        }
     }
 
     private static void cursors(Grammar g) {

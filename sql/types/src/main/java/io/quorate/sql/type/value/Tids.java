@@ -1,0 +1,63 @@
+package io.quorate.sql.type.value;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import java.util.zip.CRC32C;
+
+/// The values of `tid`, as bytes. One that names a row version is the row's key and a checksum of its stored value. Any other
+/// is a plain position such as `(12,3)`: a mark and six bytes.
+public final class Tids {
+
+    /// Sorts before the first byte of any row's key.
+    static final ByteSlice POSITION_MARK = ByteSlice.utf8("(");
+
+    /// `(0,0)`, the one position that compares with rows as in PostgreSQL: it precedes them all.
+    private static final ByteSlice START = POSITION_MARK.concat(ByteSlice.wrap(new byte[6]));
+
+    private Tids() {}
+
+    public static ByteSlice ofRow(ByteSlice key, ByteSlice value) {
+        ByteWriter out = new ByteWriter(key.length() + Integer.BYTES);
+        out.putRaw(key);
+        out.putInt((int) checksum(value));
+        return out.intoSlice();
+    }
+
+    /// An unsigned 32-bit checksum, the same on all nodes.
+    public static long checksum(ByteSlice value) {
+        CRC32C crc = new CRC32C();
+        crc.update(value.asReadOnlyArray());
+        return crc.getValue();
+    }
+
+    /// The key of the row. A plain position stays as it is.
+    public static ByteSlice keyOf(ByteSlice tid) {
+        return isPosition(tid) ? tid : tid.slice(0, tid.length() - Integer.BYTES);
+    }
+
+    /// The order of the comparison operators, which [refuse][#requireRow] a row beside a plain position.
+    public static int compare(ByteSlice left, ByteSlice right) {
+        if (isPosition(left) != isPosition(right)) {
+            requireRow(left);
+            requireRow(right);
+        }
+        return left.compareTo(right);
+    }
+
+    /// Throws 0A000 for a plain position. It would match all rows or none, so a copy by ranges of pages would miss rows.
+    public static void requireRow(ByteSlice tid) {
+        if (isPosition(tid) && !tid.equals(START)) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "comparing ctid with a page and an offset is not supported")
+                    .withDetail("Rows are not stored in pages: ctid is the key of a row.")
+                    .withHint("Read the table whole, or in ranges of its primary key.");
+        }
+    }
+
+    static boolean isPosition(ByteSlice tid) {
+        return tid.startsWith(POSITION_MARK);
+    }
+}
