@@ -474,7 +474,8 @@ public sealed interface Expr {
     /// @param left of ANY and ALL: one per column
     /// @param arguments what the query needs of the row around it
     /// @param initPlan of a volatile query without arguments, a number that is unique in the statement:
-    ///     all copies that rewrites make of it share one execution. 0 for other queries
+    ///     all copies that rewrites make of it share one execution. The copies in `SET (a, b) = (query)` may have
+    ///     arguments, and then share one for each row. 0 for other queries
     record Subquery(
             SubqueryKind kind,
             Rel query,

@@ -104,7 +104,8 @@ public final class Exprs {
                 each ->
                         callsItself(each, callee -> callee.volatility() == Volatility.VOLATILE)
                                 || (each instanceof Subquery subquery
-                                        && (subquery.initPlan() == 0 || !subquery.arguments().isEmpty())
+                                        && (subquery.initPlan() == 0
+                                                || !subquery.arguments().isEmpty())
                                         && Rels.isVolatile(subquery.query())));
     }
 

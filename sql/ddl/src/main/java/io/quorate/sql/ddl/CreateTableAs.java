@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -80,12 +81,30 @@ final class CreateTableAs {
         if (!create.withData()) {
             return tag;
         }
-        try (Execution rows =
-                table.query() == null
-                        ? session.run(query)
-                        : session.run(table.query().definition())) {
+        if (table.query() == null) {
+            return "SELECT " + fill(table, query);
+        }
+        try (Execution rows = session.run(table.query().definition())) {
             return "SELECT " + ddl.fill(table, rows, session);
         }
+    }
+
+    /// The query's functions may create and drop temporary tables, but must leave the new one as it is.
+    private long fill(TableDescriptor table, Query query) {
+        SchemaTransaction changes = session.changes();
+        long count =
+                changes.allowingNesting(() -> {
+                    try (Execution rows = session.run(query)) {
+                        return ddl.fill(table, rows, session);
+                    }
+                });
+        TableDescriptor filled = changes.known().table(table.oid());
+        if (filled == null || filled.version() != table.version()) {
+            throw new QuorateException(
+                    ErrorCode.OBJECT_IN_USE,
+                    "cannot change table \"" + table.name() + "\" while its query fills it");
+        }
+        return count;
     }
 
     private String fromPast(TableStatement.CreateTableAs create, String tag) {

@@ -126,14 +126,19 @@ public final class QueryBinder {
         if (columns.size() == 1 || !Rels.isVolatile(row.query())) {
             return columns.stream().map(column -> selecting(row, column)).toList();
         }
-        if (row.initPlan() == 0) {
-            throw Errors.unsupported(
-                    "a volatile correlated subquery with several columns", position);
-        }
+        Expr.Subquery shared =
+                new Expr.Subquery(
+                        row.kind(),
+                        row.query(),
+                        List.of(),
+                        List.of(),
+                        row.arguments(),
+                        row.type(),
+                        binding.nextCommonTable() + 1);
         List<RowTypes.Field> fields = new ArrayList<>();
         columns.forEach(
                 column -> fields.add(new RowTypes.Field("f" + (fields.size() + 1), column.type())));
-        return FieldAccess.all(selecting(row, new Expr.Row(columns)), fields);
+        return FieldAccess.all(selecting(shared, new Expr.Row(columns)), fields);
     }
 
     private static Expr selecting(Expr.Subquery row, Expr value) {

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.schema;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.version.ClusterFeature;
@@ -99,6 +100,7 @@ public final class SchemaTransaction {
     private @Nullable CatalogSize size;
 
     private boolean isInStatement;
+    private boolean allowsNesting;
     private boolean mustRestart;
     private boolean hasLostLock;
 
@@ -192,7 +194,9 @@ public final class SchemaTransaction {
 
     /// Runs a DDL statement once. If it fails, its changes of the catalog are taken back.
     public <T> T runStatement(Supplier<T> statement) {
-        Check.that(!isInStatement, "DDL statements do not nest");
+        if (isInStatement) {
+            return runNested(statement);
+        }
         mustRestart = false;
         Catalog before = catalog();
         requireValid();
@@ -211,6 +215,41 @@ public final class SchemaTransaction {
             if (!isDone) {
                 rollbackTo(mark);
             }
+        }
+    }
+
+    /// Runs a query of the running statement whose functions may change temporary objects.
+    public <T> T allowingNesting(Supplier<T> query) {
+        allowsNesting = true;
+        try {
+            return query.get();
+        } finally {
+            allowsNesting = false;
+        }
+    }
+
+    /// Whether a function may run a DDL statement inside the running one.
+    public boolean allowsNesting() {
+        return allowsNesting;
+    }
+
+    /// Temporary objects need no locks, so the statement adds nothing to the footprint of the one around it.
+    private <T> T runNested(Supplier<T> statement) {
+        Check.that(allowsNesting, "the running DDL statement allows another");
+        Mark mark = mark();
+        allowsNesting = false;
+        try {
+            T answer = statement.get();
+            if (overlay.mark() != mark.edits()) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "a function that CREATE TABLE AS calls can change the definitions of temporary objects only")
+                        .withHint("Create the table WITH NO DATA, and fill it with INSERT.");
+            }
+            return answer;
+        } finally {
+            allowsNesting = true;
+            rollbackTo(mark);
         }
     }
 

@@ -528,7 +528,7 @@ final class Body implements BodyRunner {
         BodyRules.requireAllowed(statement);
         requireWrites(() -> BodyRules.commandOf(statement));
         Statement tree = statement.tree();
-        if (runner.isChangingSchema()
+        if (runner.refusesSchemaChange()
                 && (StatementKinds.changesSchema(tree)
                         || tree instanceof UtilityStatement.Rebuild)) {
             throw new QuorateException(

@@ -221,6 +221,8 @@ public final class StatementRunner {
     public <T> T changeSchema(Supplier<T> statement) {
         SchemaTransaction changes = starter.changes();
         transactions.clock().beginStatement();
+        // A statement inside another keeps its catalog, so only the outer one can restart.
+        boolean isNested = isChangingSchema;
         T result =
                 retrying(
                         UndoLog.Scope.SCHEMA_RETRY,
@@ -232,7 +234,7 @@ public final class StatementRunner {
                                 try {
                                     return changes.runStatement(statement);
                                 } finally {
-                                    isChangingSchema = false;
+                                    isChangingSchema = isNested;
                                     resumeAgeLimit.run();
                                 }
                             }
@@ -240,8 +242,9 @@ public final class StatementRunner {
                             @Override
                             public boolean retryAfter(QuorateException error) {
                                 return changes.mustRestart()
-                                        || (error.code() == ErrorCode.NEWER_ROW
-                                                && !changes.keepsSnapshot());
+                                        ? !isNested
+                                        : error.code() == ErrorCode.NEWER_ROW
+                                                && !changes.keepsSnapshot();
                             }
                         });
         transactions.deferred().removeDropped(changes::known);
@@ -465,9 +468,9 @@ public final class StatementRunner {
         return needs;
     }
 
-    /// Whether a DDL statement runs. Another cannot run inside it.
-    public boolean isChangingSchema() {
-        return isChangingSchema;
+    /// Whether a DDL statement runs that allows no other inside it.
+    public boolean refusesSchemaChange() {
+        return isChangingSchema && !starter.changes().allowsNesting();
     }
 
     /// What [#visible] goes by. A routine restores it for its caller.

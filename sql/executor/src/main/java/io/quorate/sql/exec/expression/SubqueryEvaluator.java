@@ -36,6 +36,12 @@ import org.jspecify.annotations.Nullable;
 final class SubqueryEvaluator implements Evaluator {
     private record InitPlanKey(int id) {}
 
+    /// The result that the copies of a volatile subquery share for one row.
+    private static final class RowResult {
+        private @Nullable Object @Nullable [] row;
+        private @Nullable Object value;
+    }
+
     /// Identifies the copies of a subquery by the plan that they share, without hashing it.
     private record PlanKey(PlanNode plan) {
         @Override
@@ -105,7 +111,15 @@ final class SubqueryEvaluator implements Evaluator {
             @Nullable Object[] values,
             Computation computation) {
         if (isVolatile && readsRow) {
-            return run(frame, row, values, computation);
+            if (subquery.initPlan() == 0) {
+                return run(frame, row, values, computation);
+            }
+            RowResult last = frame.kept(cacheKey, RowResult::new);
+            if (last.row != row) {
+                last.value = run(frame, row, values, computation);
+                last.row = row;
+            }
+            return last.value;
         }
         Frame home = isVolatile && values.length > 0 ? frame : frame.innermostWith(outerTables);
         SubqueryCache cache =

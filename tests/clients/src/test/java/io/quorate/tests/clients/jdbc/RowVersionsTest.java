@@ -40,7 +40,8 @@ class RowVersionsTest {
 
         Binary(String type, ByteBuffer value) {
             setType(type);
-            bytes = value.array();
+            bytes = new byte[value.position()];
+            value.get(0, bytes);
         }
 
         @Override
