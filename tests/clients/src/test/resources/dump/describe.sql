@@ -59,3 +59,5 @@ SELECT (SELECT array_agg(id ORDER BY id) FROM note), count(*) FROM shard;
 SET LOCAL ROLE dump_auditor;
 SELECT (SELECT array_agg(id ORDER BY id) FROM note), count(*) FROM shard;
 ROLLBACK;
+\dl+
+SELECT oid, md5(lo_get(oid)) FROM pg_largeobject_metadata ORDER BY 1;

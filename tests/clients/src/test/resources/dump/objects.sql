@@ -256,6 +256,10 @@ CREATE FUNCTION methods_for(zone_pair) RETURNS SETOF pg_am LANGUAGE sql AS 'TABL
 CREATE TEXT SEARCH CONFIGURATION "Odd Name".prose (COPY = french);
 ALTER TEXT SEARCH CONFIGURATION "Odd Name".prose ALTER MAPPING FOR word WITH sales.unaccent, german_stem;
 COMMENT ON TEXT SEARCH CONFIGURATION "Odd Name".prose IS 'Two languages';
+SELECT lo_from_bytea(7001, convert_to(repeat('large ', 9000), 'UTF8')), lo_create(7002), lo_create(4000000000), lo_put(7002, 5000, 'sparse');
+ALTER LARGE OBJECT 7001 OWNER TO dump_owner;
+GRANT SELECT ON LARGE OBJECT 7001, 4000000000 TO dump_reader;
+COMMENT ON LARGE OBJECT 7001 IS 'A scan';
 CREATE TABLE analyzed (body text, words tsvector, own tsvector GENERATED ALWAYS AS (to_tsvector('"Odd Name".prose', body)) STORED);
 CREATE TRIGGER analyzed_words BEFORE INSERT OR UPDATE ON analyzed
     FOR EACH ROW EXECUTE FUNCTION tsvector_update_trigger(words, 'pg_catalog.english', body);

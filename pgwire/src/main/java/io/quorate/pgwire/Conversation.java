@@ -144,7 +144,7 @@ final class Conversation {
                     FrontendMessage.CopyDone _,
                     FrontendMessage.CopyFail _ ->
                     throw Check.unreachable("ignored above");
-            case FrontendMessage.FunctionCall _ -> functionCall();
+            case FrontendMessage.FunctionCall call -> functionCall(call);
             case FrontendMessage.Opening _ ->
                     throw new QuorateException(
                             ErrorCode.PROTOCOL_VIOLATION, "a connection opens only once");
@@ -461,12 +461,14 @@ final class Conversation {
                 ErrorCode.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
     }
 
-    private void functionCall() {
-        report(
-                new QuorateException(
-                                ErrorCode.FEATURE_NOT_SUPPORTED,
-                                "the function call protocol is not supported")
-                        .withHint("Call the function in a SELECT."));
+    private void functionCall(FrontendMessage.FunctionCall call) {
+        try {
+            pipeline.setScript(List.of());
+            FunctionCalls.run(call, session, reply, this::sendNotices);
+        } catch (RuntimeException | Error failure) {
+            report(InternalErrors.ofStatement(failure));
+        }
+        pipeline.setScript(null);
         ready();
     }
 

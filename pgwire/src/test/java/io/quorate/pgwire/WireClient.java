@@ -79,6 +79,7 @@ final class WireClient implements AutoCloseable {
             case 'R' -> "Authenticated";
             case 'S' -> "Status " + string(body) + "=" + string(body);
             case 'T' -> "Columns " + list(body, () -> column(body));
+            case 'V' -> "Result " + text(body, body.getInt());
             case 'Z' -> "Ready " + (char) body.get();
             case 'c' -> "CopyDone";
             case 'd' -> "CopyData " + text(body, body.remaining()).strip();

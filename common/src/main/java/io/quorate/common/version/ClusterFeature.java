@@ -90,6 +90,7 @@ public enum ClusterFeature {
     SUBSCRIPTIONS(4, "a subscription"),
     RELATION_ROW_TYPES(4, "the row type of a view or catalog"),
     SESSION_ENCRYPTION(4, "a report on the encryption of sessions"),
+    LARGE_OBJECTS(4, "a large object"),
     ;
 
     private final int since;

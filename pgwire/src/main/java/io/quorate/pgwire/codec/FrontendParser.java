@@ -26,10 +26,7 @@ final class FrontendParser {
                     case 'd' -> new FrontendMessage.CopyData(in.bytes(body.length()));
                     case 'c' -> new FrontendMessage.CopyDone();
                     case 'f' -> new FrontendMessage.CopyFail(in.string());
-                    case 'F' -> {
-                        in.bytes(body.length());
-                        yield new FrontendMessage.FunctionCall();
-                    }
+                    case 'F' -> functionCall(in);
                     default -> throw new MalformedMessage("invalid message type", "08P01");
                 };
         in.end();
@@ -58,17 +55,30 @@ final class FrontendParser {
     private static FrontendMessage bind(MessageReader in) throws MalformedMessage {
         String portal = in.string();
         String statement = in.string();
-        int[] parameterFormats = formats(in);
+        return new FrontendMessage.Bind(portal, statement, formats(in), values(in), formats(in));
+    }
+
+    private static FrontendMessage functionCall(MessageReader in) throws MalformedMessage {
+        return new FrontendMessage.FunctionCall(
+                in.int32(),
+                new FrontendMessage.Bind(
+                        "", "", formats(in), values(in), validFormats(in.int16())));
+    }
+
+    private static List<@Nullable ByteSlice> values(MessageReader in) throws MalformedMessage {
         int count = in.count();
         List<@Nullable ByteSlice> values = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             values.add(in.value());
         }
-        return new FrontendMessage.Bind(portal, statement, parameterFormats, values, formats(in));
+        return values;
     }
 
     private static int[] formats(MessageReader in) throws MalformedMessage {
-        int[] formats = in.int16s();
+        return validFormats(in.int16s());
+    }
+
+    private static int[] validFormats(int... formats) throws MalformedMessage {
         for (int format : formats) {
             if (format != 0 && format != 1) {
                 throw new MalformedMessage("unsupported format code: " + format, "22023");

@@ -158,6 +158,16 @@ public final class ReplyWriter {
         end(start);
     }
 
+    /// FunctionCallResponse.
+    public void functionResult(@Nullable ByteSlice value) {
+        int start = begin('V');
+        out.putInt(value == null ? -1 : value.length());
+        if (value != null) {
+            out.putRaw(value);
+        }
+        end(start);
+    }
+
     /// CopyInResponse ('G') or CopyOutResponse ('H').
     public void copyResponse(char type, boolean binary, int columnCount) {
         int start = begin(type);

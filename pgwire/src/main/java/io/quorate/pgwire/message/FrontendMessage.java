@@ -74,7 +74,8 @@ public sealed interface FrontendMessage {
 
     record CopyFail(String reason) implements FrontendMessage {}
 
-    record FunctionCall() implements FrontendMessage {}
+    /// @param arguments those of the function, with the format of its result
+    record FunctionCall(int oid, Bind arguments) implements FrontendMessage {}
 
     /// Not a message: the connection is over, by the client's will or not.
     record Gone() implements FrontendMessage {}

@@ -67,6 +67,7 @@ import io.quorate.sql.internal.LoginLog;
 import io.quorate.sql.internal.ProcessIds;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.internal.replication.Publisher;
+import io.quorate.sql.largeobject.LargeObjectIds;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.monitor.ClusterEvents;
@@ -315,6 +316,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                         ddl,
                         new DdlStatements(ddl, schemas, meta, clusterSessions, sequences),
                         sequences,
+                        new LargeObjectIds(meta::allocateIds),
                         new StatisticsKeeper(
                                 jobs,
                                 new TableSampler(

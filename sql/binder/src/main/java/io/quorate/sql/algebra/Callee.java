@@ -1,6 +1,7 @@
 package io.quorate.sql.algebra;
 
 import io.quorate.sql.function.Implementation;
+import io.quorate.sql.function.LargeObjectCalls;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.RoutineImplementation;
@@ -80,7 +81,9 @@ public record Callee(
 
     /// Whether a call may run statements of its own.
     public boolean runsStatements() {
-        return isUserDefined() || SettingDependence.runsQuery(oid);
+        return isUserDefined()
+                || SettingDependence.runsQuery(oid)
+                || LargeObjectCalls.FUNCTIONS.contains(oid);
     }
 
     /// The collation that the call of a user's routine gives to its parameters; null for the default.

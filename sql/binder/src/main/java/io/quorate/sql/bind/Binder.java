@@ -69,6 +69,10 @@ public final class Binder {
         this.functions = functions;
     }
 
+    public Functions functions() {
+        return functions;
+    }
+
     /// Binds a query, INSERT, UPDATE or DELETE; every other statement is somebody else's and refused
     /// with 0A000 here.
     ///

@@ -57,7 +57,7 @@ public final class Acls {
     public static List<Grant> usual(Kind kind, long owner) {
         Grant own = grant(owner, owner, kind.rights());
         return switch (kind) {
-            case TABLE, SEQUENCE, SCHEMA -> List.of(own);
+            case TABLE, SEQUENCE, SCHEMA, LARGE_OBJECT -> List.of(own);
             case TYPE, FUNCTION ->
                     List.of(grant(RightsDescriptor.PUBLIC, owner, kind.rights()), own);
             case DATABASE ->

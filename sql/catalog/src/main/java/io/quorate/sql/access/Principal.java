@@ -239,7 +239,8 @@ public final class Principal {
         }
     }
 
-    private boolean gives(Grant grant, Right right) {
+    /// Whether the grant gives it the right.
+    public boolean gives(Grant grant, Right right) {
         return grant.rights().contains(right)
                 && (grant.grantee() == RightsDescriptor.PUBLIC
                         || inherited.contains(grant.grantee()));
@@ -261,7 +262,7 @@ public final class Principal {
                                             || right == Right.UPDATE
                                             || right == Right.DELETE);
             case SCHEMA -> right == Right.USAGE && (reads || writes);
-            case TYPE, FUNCTION, DATABASE -> false;
+            case TYPE, FUNCTION, DATABASE, LARGE_OBJECT -> false;
         };
     }
 }

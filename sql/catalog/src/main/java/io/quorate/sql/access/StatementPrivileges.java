@@ -324,7 +324,11 @@ public final class StatementPrivileges {
             case ObjectStatement.Drop drop when drop.kind() == ObjectKind.PUBLICATION -> {}
             case ObjectStatement.CommentOn comment
                     when comment.kind() == ObjectKind.PUBLICATION -> {}
-            case ObjectStatement.AlterObject alter ->
+            case ObjectStatement.AlterObject alter when alter.kind() == ObjectKind.LARGE_OBJECT -> {
+// The owner is checked under the object's lock, also for a comment.
+}
+case ObjectStatement.CommentOn comment when comment.kind() == ObjectKind.LARGE_OBJECT -> {}
+case ObjectStatement.AlterObject alter ->
                     requireOwner(alter.kind(), alter.name())
                             .forEach(object -> alter(object, alter.action()));
             case ObjectStatement.CreateTrigger _, ObjectStatement.RenameTrigger _ -> {

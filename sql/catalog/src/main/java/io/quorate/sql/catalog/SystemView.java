@@ -8,23 +8,43 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
 import java.util.ArrayList;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A relation of pg_catalog or information_schema: its rows are computed from a [Schema] snapshot and
-/// the session, never stored.
+/// the session.
 ///
 /// @param rows the rows, one value per column
+/// @param storedRows further rows, which the statement reads through its transaction
 public record SystemView(
         long oid,
         String schema,
         String name,
         List<SystemColumn> columns,
-        Function<SystemContext, Iterable<@Nullable Object[]>> rows)
+        Function<SystemContext, Iterable<@Nullable Object[]>> rows,
+        @Nullable StoredRows storedRows)
         implements Relation {
+    /// Rows that are keyed by the oid in their first column.
+    public interface StoredRows {
+        /// @param oid null for all rows
+        Stream<@Nullable Object[]> read(
+                InternalTransaction transaction, Schema schema, @Nullable Long oid);
+    }
+
+    public SystemView(
+            long oid,
+            String schema,
+            String name,
+            List<SystemColumn> columns,
+            Function<SystemContext, Iterable<@Nullable Object[]>> rows) {
+        this(oid, schema, name, columns, rows, null);
+    }
+
     public SystemView {
         columns = List.copyOf(columns);
     }

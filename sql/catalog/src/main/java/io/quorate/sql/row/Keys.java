@@ -3,6 +3,7 @@ package io.quorate.sql.row;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.region.api.KeyRange;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import java.util.ArrayList;
@@ -48,6 +49,18 @@ public final class Keys {
             prefixes.add(indexPrefix(table, index).toSlice());
         }
         return prefixes;
+    }
+
+    /// The key prefix of a database's large objects. It has the form of an index's prefix, with the database's oid as its storage.
+    public static ByteSlice ofLargeObjects(long database) {
+        ByteWriter out = storagePrefix(database);
+        out.putShort(1);
+        return out.toSlice();
+    }
+
+    /// The key prefixes of the large objects of all databases.
+    public static List<ByteSlice> ofLargeObjects(Catalog catalog) {
+        return catalog.databases().stream().map(each -> ofLargeObjects(each.oid())).toList();
     }
 
     /// What the receipts of forwarded changes near a key of a table begin with, so that they lie in its region: the index number 0,

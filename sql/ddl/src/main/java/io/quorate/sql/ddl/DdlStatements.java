@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl;
 
+import io.quorate.sql.ddl.role.LargeObjectChanges;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -204,7 +205,15 @@ public final class DdlStatements {
                 ddl.createSequence(create, session);
                 yield "CREATE SEQUENCE";
             }
-            case ObjectStatement.CommentOn comment -> {
+            case ObjectStatement.AlterObject alter when alter.kind() == ObjectKind.LARGE_OBJECT && alter.action() instanceof AlterAction.OwnerTo to -> {
+new LargeObjectChanges(session).changeOwner(alter.name(), to.owner());
+yield "ALTER LARGE OBJECT";
+}
+case ObjectStatement.CommentOn comment when comment.kind() == ObjectKind.LARGE_OBJECT -> {
+new LargeObjectChanges(session).comment(comment.name(), comment.comment());
+yield "COMMENT";
+}
+case ObjectStatement.CommentOn comment -> {
                 Comments.comment(comment, session);
                 yield "COMMENT";
             }

@@ -75,9 +75,11 @@ record BackupPlanner(
         catalog.tables()
                 .forEach(table ->
                         Keys.prefixesOf(table).forEach(prefix -> isNew.put(prefix, isFull)));
+        Keys.ofLargeObjects(catalog).forEach(prefix -> isNew.put(prefix, isFull));
         for (Timestamp change : schemaChanges(since, until)) {
             Catalog before = catalog;
             catalog = catalogAt(change, before);
+            Keys.ofLargeObjects(catalog).forEach(prefix -> isNew.putIfAbsent(prefix, true));
             for (TableDescriptor table : catalog.tables()) {
                 if (!table.equals(before.table(table.oid()))) {
                     Keys.prefixesOf(table).forEach(prefix -> isNew.putIfAbsent(prefix, true));

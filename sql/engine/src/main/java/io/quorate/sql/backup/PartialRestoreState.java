@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param start the rows are committed just after it, however often they are sent
 /// @param firstStorage the tables have this storage number and those that follow, in order of their old oids
+/// @param tables how many numbers that are; a database's large objects count as its last table
 record PartialRestoreState(
         long id, Timestamp start, long firstStorage, int tables, boolean isFinished) {
     private static final ByteSlice PREFIX = ByteSlice.utf8("bi");

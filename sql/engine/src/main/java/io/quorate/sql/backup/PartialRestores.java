@@ -79,10 +79,10 @@ final class PartialRestores implements PartialRestore {
         if (state == null) {
             PartialRestoreState.forgetOld(transaction);
             Hold.forgetOld(transaction);
-            long firstStorage = meta.allocateIds(Math.max(1, part.tableCount()));
+            long firstStorage = meta.allocateIds(Math.max(1, part.storageCount()));
             state =
                     new PartialRestoreState(
-                            id, transaction.start(), firstStorage, part.tableCount(), false);
+                            id, transaction.start(), firstStorage, part.storageCount(), false);
             state.write(transaction, transaction.start());
         }
         hold(state, transaction);
@@ -142,7 +142,7 @@ final class PartialRestores implements PartialRestore {
         InternalTransaction transaction = session.changes().transaction();
         Timestamp readAt = transaction.readTimestamp();
         PartialRestoreState state = stateOf(id, transaction);
-        if (state.isFinished() || state.tables() != part.tableCount()) {
+        if (state.isFinished() || state.tables() != part.storageCount()) {
             throw notRunning();
         }
         part.restore(state.firstStorage(), meta, session);

@@ -31,6 +31,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -129,8 +130,10 @@ final class Restores {
             CatalogImage.replace(store, transaction, rowsOf(catalog));
             Catalog restored = store.load(transaction);
             CatalogVersions.check(restored, env.clusterVersion());
-            return restored.tables().stream()
-                    .flatMap(table -> Keys.prefixesOf(table).stream())
+            return Stream.concat(
+                            Keys.ofLargeObjects(restored).stream(),
+                            restored.tables().stream()
+                                    .flatMap(table -> Keys.prefixesOf(table).stream()))
                     .distinct()
                     .sorted()
                     .map(KeyRange::prefix)

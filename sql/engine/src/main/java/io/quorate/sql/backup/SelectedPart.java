@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -44,6 +45,9 @@ final class SelectedPart {
     /// In order of oid.
     private final List<TableDescriptor> tables;
 
+    /// Whether large objects are restored. Their storage number follows those of the tables, and is the database's new oid.
+    private final boolean hasLargeObjects;
+
     SelectedPart(PartialRestore.Request request, CatalogStore store, int clusterVersion) {
         selection = request.selection();
         Map<ByteSlice, ByteSlice> rows = Restores.rowsOf(request.catalog());
@@ -65,6 +69,11 @@ final class SelectedPart {
                         ? null
                         : setOf(request, schema);
         tables = set == null ? List.copyOf(schema.tables()) : set.tables();
+        hasLargeObjects = set == null && ClusterFeature.LARGE_OBJECTS.isActiveAt(clusterVersion);
+    }
+
+    int storageCount() {
+        return tables.size() + (hasLargeObjects ? 1 : 0);
     }
 
     int tableCount() {
@@ -92,6 +101,11 @@ final class SelectedPart {
                 prefixes.put(from.get(index), to.get(index));
             }
         }
+        if (hasLargeObjects) {
+            prefixes.put(
+                    Keys.ofLargeObjects(source.schema().databaseOid()),
+                    Keys.ofLargeObjects(firstStorage + tables.size()));
+        }
         return prefixes;
     }
 
@@ -117,7 +131,12 @@ final class SelectedPart {
                     ErrorCode.INVALID_NAME,
                     "a database's name has 1 to " + NAME_BYTES_MAX + " bytes");
         }
-        new DatabaseRestore(source, meta, session).run(name, false, rows);
+        new DatabaseRestore(source, meta, session)
+                .run(
+                        name,
+                        () -> hasLargeObjects ? firstStorage + tables.size() : session.newId(),
+                        false,
+                        rows);
     }
 
     private static RestoreSet setOf(PartialRestore.Request request, Schema schema) {

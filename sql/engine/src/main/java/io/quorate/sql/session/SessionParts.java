@@ -12,6 +12,7 @@ import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.plan.explain.CallerMeter;
 import io.quorate.sql.session.body.SessionBodies;
 import io.quorate.sql.session.forward.RowStatements;
+import io.quorate.sql.session.largeobject.SessionLargeObjects;
 import io.quorate.sql.session.portal.Cursors;
 import io.quorate.sql.session.prepared.CachedPlans;
 import io.quorate.sql.session.prepared.NamedStatements;
@@ -150,6 +151,11 @@ final class SessionParts implements AutoCloseable {
                         new CallerMeter(),
                         session,
                         new SessionSequences(services.sequences(), session),
+                        new SessionLargeObjects(
+                                services,
+                                session,
+                                memory.state(),
+                                () -> runner().requireSessionTransaction()),
                         new SessionSignals(services.env(), services.sessions(), session),
                         new CatalogCalls(
                                 services, session, new SlotFunctions(services.changeLog(), slots)),

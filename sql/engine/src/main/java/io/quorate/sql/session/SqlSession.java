@@ -13,6 +13,8 @@ import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.internal.FunctionCallSession;
 import io.quorate.sql.internal.LockingSession;
 import io.quorate.sql.internal.notice.NoticeSender;
 import io.quorate.sql.internal.pipeline.Pipeline;
@@ -33,6 +35,7 @@ import io.quorate.sql.session.portal.RowPortal;
 import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.portal.TimedPortal;
 import io.quorate.sql.session.prepared.CachedPlans;
+import io.quorate.sql.session.prepared.FunctionCallQuery;
 import io.quorate.sql.session.prepared.NamedStatements;
 import io.quorate.sql.session.prepared.ParameterValues;
 import io.quorate.sql.session.prepared.SelectInto;
@@ -62,8 +65,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A session on this node: the calls of the protocol, each handed to the part that does the work.
 public final class SqlSession
-        implements PipelinedSession, ReplicationSession, LockingSession, NoticeSender {
+        implements PipelinedSession,
+                ReplicationSession,
+                LockingSession,
+                NoticeSender,
+                FunctionCallSession {
     private final Clock clock;
+    private final Functions builtIns;
     private final RoundTrips roundTrips = new RoundTrips();
     private final StatementMonitor monitor;
     private final Runnable onClose;
@@ -110,6 +118,7 @@ public final class SqlSession
         this.onClose = onClose;
         clock = services.env().clock();
         monitor = services.monitor();
+        builtIns = services.binder().functions();
         Map<String, String> settings = new LinkedHashMap<>(startSettings);
         boolean replicates = settings.remove(SETTING, LOGICAL);
         parts =
@@ -280,6 +289,14 @@ public final class SqlSession
         StatementHandle handle = parse(sql, parameterTypes);
         named.add(name, handle, sql, transactions.clock().nowMicros(), false);
         return handle;
+    }
+
+    @Override
+    public Prepared prepareCall(int functionOid) {
+        transactions.block().requireUsable();
+        FunctionCallQuery query = FunctionCallQuery.of(functionOid, builtIns, session.schema());
+        return parse(
+                query.sql(), query.parameterTypes().stream().mapToInt(Integer::intValue).toArray());
     }
 
     private StatementHandle parse(String sql, int[] parameterTypes) {

@@ -305,14 +305,6 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
                                                     0,
                                                     Set.of(Right.CREATE),
                                                     Set.of()));
-                            case "L" ->
-                                    List.of(
-                                            new Grant(
-                                                    owner,
-                                                    owner,
-                                                    0,
-                                                    Set.of(Right.SELECT, Right.UPDATE),
-                                                    Set.of()));
                             default ->
                                     throw new QuorateException(
                                             ErrorCode.INVALID_PARAMETER_VALUE,

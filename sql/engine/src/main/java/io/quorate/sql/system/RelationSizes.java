@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.store.DatabaseRanges;
+import io.quorate.sql.largeobject.LargeObject;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.system.view.Oids;
 import java.util.ArrayList;
@@ -61,6 +62,9 @@ public record RelationSizes(RegionClient regions, Schema schema, Principal reade
 
     /// A table's rows are in its primary index, and a partition's in its table: each is counted once.
     private @Nullable Long ofRelation(long oid, boolean own, boolean indexes) {
+        if (oid == LargeObject.CLASS_OID && own) {
+            return sum(List.of(KeyRange.prefix(Keys.ofLargeObjects(schema.databaseOid()))));
+        }
         TableDescriptor table = schema.table(oid);
         if (table != null) {
             return ofTable(table, own, indexes);
@@ -100,6 +104,7 @@ public record RelationSizes(RegionClient regions, Schema schema, Principal reade
             reader.require(Right.CONNECT, Securable.of(database));
         }
         List<KeyRange> ranges = new ArrayList<>(DatabaseRanges.of(database.oid()));
+        ranges.add(KeyRange.prefix(Keys.ofLargeObjects(database.oid())));
         catalog.objects(database.oid())
                 .tables()
                 .values()

@@ -21,6 +21,7 @@ import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.pgcatalog.DependFamily;
 import io.quorate.sql.system.pgcatalog.IndexFamily;
+import io.quorate.sql.system.pgcatalog.LargeObjectFamily;
 import io.quorate.sql.system.pgcatalog.ListingFamily;
 import io.quorate.sql.system.pgcatalog.ObjectIndex;
 import io.quorate.sql.system.pgcatalog.PartitionFamily;
@@ -112,6 +113,7 @@ public final class SystemCatalog {
         LockFamily.register(contents);
         UsageFamily.register(contents);
         SequenceFamily.register(contents);
+        LargeObjectFamily.register(contents);
         TriggerFamily.register(
                 contents, (schema, path) -> definitions(schema, path, SessionFormat.DEFAULT));
         PolicyFamily.register(contents);

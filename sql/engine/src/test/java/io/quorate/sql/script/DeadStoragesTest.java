@@ -73,6 +73,17 @@ class DeadStoragesTest {
     }
 
     @Test
+    void largeObjectsDieWithTheirDatabase() {
+        run("SELECT lo_from_bytea(1, 'kept')");
+        run("CREATE DATABASE other TEMPLATE quorate");
+        look();
+        assertThat(look()).isEmpty();
+        run("DROP DATABASE other");
+        look();
+        assertThat(look()).hasSize(1);
+    }
+
+    @Test
     void aDroppedDatabaseLeavesOnlyDeadRows() {
         run("CREATE DATABASE other");
         run("CREATE TABLE kept AS SELECT 1 AS x");

@@ -94,6 +94,10 @@ public interface CallContext {
         throw TypeErrors.unsupported("WHERE CURRENT OF cannot be evaluated here");
     }
 
+    default LargeObjectCalls largeObjects() {
+        throw TypeErrors.unsupported("a function on large objects cannot be called here");
+    }
+
     LockCalls locks();
 
     CatalogLookup catalog();

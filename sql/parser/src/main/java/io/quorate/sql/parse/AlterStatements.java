@@ -56,6 +56,7 @@ final class AlterStatements {
                 tokens.next();
                 yield new OperatorStatements(grammar).alter(position);
             }
+            case "large" -> largeObject(position);
 
             case "database" -> database(position);
             case "default" -> grammar.roles.defaultPrivileges(position);
@@ -83,6 +84,17 @@ final class AlterStatements {
                 ? new ObjectStatement.UpdateExtension(
                         name, tokens.accept("to") ? grammar.options.scalar() : null, position)
                 : grammar.statements.unsupported("alter extension", position);
+    }
+
+    private Statement largeObject(int position) {
+        tokens.expect("large", "object");
+        QualifiedName oid = new ObjectKinds(grammar).largeObject();
+        tokens.expect("owner", "to");
+        return new ObjectStatement.AlterObject(
+                ObjectKind.LARGE_OBJECT,
+                oid,
+                new AlterAction.OwnerTo(grammar.names.role(), position),
+                position);
     }
 
     private Statement system(int position) {
@@ -130,7 +142,6 @@ final class AlterStatements {
                 "event",
                 "foreign",
                 "language",
-                "large",
                 "procedural",
                 "rule",
                 "server",

@@ -81,6 +81,12 @@ final class ObjectKinds {
         return OF_TABLE.contains(kind);
     }
 
+    /// The oid of a large object, as a name.
+    QualifiedName largeObject() {
+        int position = tokens.position();
+        return new QualifiedName(List.of(tokens.signedNumber()), position);
+    }
+
     /// `name ON table`, as the table's name with the other behind it.
     QualifiedName nameOfTable() {
         Name name = tokens.name();

@@ -216,6 +216,8 @@ final class ObjectStatements {
             name = ObjectKinds.under(grammar.names.qualified(), constraint);
         } else if (kinds.isOfTable(kind)) {
             name = kinds.nameOfTable();
+        } else if (kind == ObjectKind.LARGE_OBJECT) {
+            name = kinds.largeObject();
         } else if (kinds.isPlain(kind)) {
             name = grammar.names.qualified();
         } else {

@@ -1,5 +1,7 @@
 package io.quorate.sql.parse;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Option;
@@ -277,6 +279,10 @@ final class RoleStatements {
             return new ObjectStatement.OnRoutines(
                     new RoutineCommand.Grant(routines, rights), position);
         }
+        if (kind == ObjectKind.LARGE_OBJECT) {
+            List<QualifiedName> oids = grammar.names.commaList(kinds::largeObject);
+            return grantees(revoke, optionOnly, privileges, kind, false, oids, position);
+        }
         if (!kinds.isPlain(kind) || kind == ObjectKind.LANGUAGE) {
             return grammar.statements.unsupported(
                     (revoke ? "revoke on " : "grant on ") + kind.sql(), position);
@@ -308,6 +314,12 @@ final class RoleStatements {
     }
 
     private ObjectKind pluralKind() {
+        if (tokens.at("large") && tokens.atWord(1, "objects")) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "privileges on all large objects are not supported")
+                    .withPosition(tokens.position());
+        }
         return switch (tokens.expectAny(
                 "tables", "sequences", "functions", "procedures", "routines", "types", "schemas")) {
             case "tables" -> ObjectKind.TABLE;

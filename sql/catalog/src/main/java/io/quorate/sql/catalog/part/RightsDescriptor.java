@@ -50,7 +50,8 @@ public record RightsDescriptor(long object, long owner, @Nullable List<Grant> gr
         SCHEMA('n'),
         TYPE('T'),
         FUNCTION('f'),
-        DATABASE('d');
+        DATABASE('d'),
+        LARGE_OBJECT('L');
 
         private final char letter;
 
@@ -81,6 +82,7 @@ public record RightsDescriptor(long object, long owner, @Nullable List<Grant> gr
                 case TYPE -> EnumSet.of(Right.USAGE);
                 case FUNCTION -> EnumSet.of(Right.EXECUTE);
                 case DATABASE -> EnumSet.of(Right.CREATE, Right.TEMPORARY, Right.CONNECT);
+                case LARGE_OBJECT -> EnumSet.of(Right.SELECT, Right.UPDATE);
             };
         }
     }

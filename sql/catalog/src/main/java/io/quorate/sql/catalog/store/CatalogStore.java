@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Descriptors in the key space, under `m`: the schema's version, then one key per object, comment and
@@ -109,14 +110,16 @@ public final class CatalogStore {
         return objects.catalog(version == null ? 0 : version(version));
     }
 
-    /// Visits each table descriptor that was committed after `since` and up to `until`. Throws SNAPSHOT_TOO_OLD if
+    /// Visits each table descriptor, and the oid of each database descriptor, that was committed after `since` and up to `until`. Throws SNAPSHOT_TOO_OLD if
     /// garbage collection has passed `since`.
-    public static void forEachTableVersion(
+    public static void forEachVersion(
             NodeTransactions transactions,
             Timestamp since,
             Timestamp until,
-            Consumer<TableDescriptor> visitor) {
-        for (CatalogRow kind : List.of(CatalogRow.SCOPED, CatalogRow.TABLES)) {
+            Consumer<TableDescriptor> tables,
+            LongConsumer databases) {
+        for (CatalogRow kind :
+                List.of(CatalogRow.DATABASES, CatalogRow.SCOPED, CatalogRow.TABLES)) {
             VersionQuery query =
                     new VersionQuery(
                             KeyRange.prefix(kind.prefix()), since, until, false, PAGE_BYTES);
@@ -126,7 +129,9 @@ public final class CatalogStore {
                     ByteSlice value = row.value();
                     if (value != null
                             && CatalogRow.TABLES.has(CatalogRow.withoutScope(row.key()))) {
-                        visitor.accept(DescriptorCodec.readTable(value));
+                        tables.accept(DescriptorCodec.readTable(value));
+                    } else if (CatalogRow.DATABASES.has(row.key())) {
+                        databases.accept(CatalogRow.DATABASES.oid(row.key()));
                     }
                 }
                 query = result.rest();

@@ -25,6 +25,12 @@ public final class KeyCopies {
         }
     }
 
+    /// @param to the oid of a database that no committed catalog has
+    public static void copyLargeObjects(
+            InternalTransaction source, long from, long to, KeySink target) {
+        copy(source, Keys.ofLargeObjects(from), Keys.ofLargeObjects(to), target);
+    }
+
     private static void copy(
             InternalTransaction source, ByteSlice from, ByteSlice to, KeySink target) {
         try (Transaction.RowCursor rows = source.scan(KeyRange.prefix(from), false, 0)) {

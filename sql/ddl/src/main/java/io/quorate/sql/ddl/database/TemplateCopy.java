@@ -51,6 +51,7 @@ final class TemplateCopy {
         for (TableDescriptor table : objects.tables().values()) {
             KeyCopies.copy(transaction, table, copyOf(table.oid(), copies.tables()), target);
         }
+        KeyCopies.copyLargeObjects(transaction, template.databaseOid(), database.oid(), target);
         target.finish();
         StoredOids.translateDatabase(
                 database.oid(),

@@ -23,6 +23,7 @@ import io.quorate.tso.api.ClusterMeta;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /// Adds the database of a [RestoreSource] to the catalog, with all its objects.
@@ -43,8 +44,10 @@ public final class DatabaseRestore {
         roles = new RestoredRoles(source, session);
     }
 
+    /// @param largeObjects returns the oid for the database, once its large objects are stored under that
     /// @param keepsIds whether the database and its objects get their old oids again, which nothing live may have
-    public void run(String name, boolean keepsIds, ObjectRestore.Rows rows) {
+    public void run(
+            String name, LongSupplier largeObjects, boolean keepsIds, ObjectRestore.Rows rows) {
         roles.requireFormerOwner(Securable.of(past.database()));
         if (changes.catalog().database(name) != null) {
             throw RestoredNames.taken(ErrorCode.DUPLICATE_DATABASE, "database", name);
@@ -62,7 +65,9 @@ public final class DatabaseRestore {
                     Check.present(copies.tables().get(numbers.id(table.oid())), "all are copied");
             copies = copies.with(rows.place(table, copy));
         }
+        long databaseOid = largeObjects.getAsLong();
         rows.finish();
+        roles.translateLargeObjects(databaseOid);
         for (SequenceDescriptor sequence : objects.sequences().values()) {
             SequenceDescriptor copy = sequence.renumbered(numbers);
             if (keepsIds) {
@@ -76,7 +81,8 @@ public final class DatabaseRestore {
         }
         // With its oid it keeps logging changes, since its replication slots may still exist.
         DatabaseDescriptor database =
-                withLiveOwners(keepsIds ? old.withName(name) : copyOf(old, name, numbers));
+                withLiveOwners(
+                        keepsIds ? old.withName(name) : copyOf(old, databaseOid, name, numbers));
         changes.put(database);
         SchemaObjects placed = copies;
         changes.changeIn(database.oid(), _ -> placed);
@@ -134,9 +140,10 @@ public final class DatabaseRestore {
         return table.withInheritance(rest);
     }
 
-    private DatabaseDescriptor copyOf(DatabaseDescriptor old, String name, Renumbering numbers) {
+    private DatabaseDescriptor copyOf(
+            DatabaseDescriptor old, long oid, String name, Renumbering numbers) {
         return old.renumbered(numbers)
-                .copyAs(session.newId(), name)
+                .copyAs(oid, name)
                 .withOptions(old.connectionLimit(), old.allowsConnections(), old.isTemplate())
                 .withSettings(old.settings());
     }

@@ -97,11 +97,13 @@ public final class Flashback {
         if (old == null) {
             throw didNotExist(ErrorCode.INVALID_CATALOG_NAME, "database", name);
         }
+        FlashbackRows rows = FlashbackRows.copied(past, session);
         new DatabaseRestore(past.sourceOf(old.oid()), history.meta(), session)
                 .run(
                         Objects.requireNonNullElse(newName, name).last(),
+                        () -> rows.copyLargeObjects(old.oid()),
                         false,
-                        FlashbackRows.copied(past, session));
+                        rows);
     }
 
     private void copySchemas(

@@ -36,6 +36,13 @@ final class FlashbackRows implements ObjectRestore.Rows {
         return moved;
     }
 
+    /// Copies the large objects of a database under a new oid, and returns that.
+    long copyLargeObjects(long database) {
+        long copy = changes.newId();
+        KeyCopies.copyLargeObjects(past.reader(), database, copy, sink);
+        return copy;
+    }
+
     @Override
     public void finish() {
         sink.finish();

@@ -15,6 +15,8 @@ import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.largeobject.LargeObject;
+import io.quorate.sql.largeobject.LargeObjectStore;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -145,6 +147,25 @@ final class RestoredRoles {
                 }
             }
         }
+    }
+
+    /// Gives the large objects of a restored database their live roles.
+    void translateLargeObjects(long database) {
+        LargeObjectStore store = new LargeObjectStore(session.changes().transaction(), database);
+        store.changeAll(
+                old -> {
+                    LargeObject restored = withLiveRoles(old);
+                    session.changes().keepRolesOf(restored);
+                    return !restored.equals(old);
+                },
+                old -> store.put(withLiveRoles(old)));
+    }
+
+    private LargeObject withLiveRoles(LargeObject old) {
+        return new LargeObject(
+                old.oid(),
+                requireOwner(old.owner()),
+                old.explicitGrants() == null ? null : grants(old.grants()));
     }
 
     /// The owner and the grants that an object had, for its restored successor.

@@ -12,6 +12,7 @@ import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.largeobject.LargeObjectStore;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
@@ -99,9 +100,13 @@ final class Undrop {
         changes.lockExclusively("dropped databases");
         History.Drop drop = lastDrop(name);
         try (History.Snapshot past = history.open(drop.commit().before(), drop.object())) {
+            if (!new LargeObjectStore(past.reader(), drop.object()).isEmpty()) {
+                changes.storageChanges().adopt(drop.commit().at());
+            }
             new DatabaseRestore(past.source(), history.meta(), session)
                     .run(
                             Objects.requireNonNullElse(statement.newName(), name).last(),
+                            drop::object,
                             true,
                             rowsOf(past, drop, _ -> true));
         }

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.role;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
@@ -78,6 +79,20 @@ final class AclEditor {
                         true);
             }
         }
+    }
+
+    /// The role, or that of its groups which can grant most of the rights.
+    long bestGrantor(Principal actor, int column, Set<Right> wanted) {
+        long best = actor.oid();
+        long most = 0;
+        for (long role : actor.inherited()) {
+            long count = ownOptions(role, column).stream().filter(wanted::contains).count();
+            if (count > most) {
+                best = role;
+                most = count;
+            }
+        }
+        return best;
     }
 
     /// The grant options that a role holds itself, not through others.

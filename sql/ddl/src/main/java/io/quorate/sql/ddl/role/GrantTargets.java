@@ -81,7 +81,9 @@ final class GrantTargets {
                     "invalid privilege type "
                             + name
                             + " for "
-                            + (isOfColumns ? "column" : kind.name().toLowerCase(Locale.ROOT)));
+                            + (isOfColumns
+                                    ? "column"
+                                    : kind.name().toLowerCase(Locale.ROOT).replace('_', ' ')));
         }
         return Set.of(right);
     }

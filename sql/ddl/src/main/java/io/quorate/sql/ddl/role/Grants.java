@@ -12,6 +12,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.RoleStatement.GrantRights;
 import io.quorate.sql.parse.ast.RoleStatement.Privilege;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,11 @@ public final class Grants {
     }
 
     void run() {
-        run(GrantTargets.objects(statement, session));
+        if (statement.kind() == ObjectKind.LARGE_OBJECT) {
+            new LargeObjectChanges(session).grant(statement);
+        } else {
+            run(GrantTargets.objects(statement, session));
+        }
     }
 
     /// @param objects what the statement names
@@ -102,31 +107,25 @@ public final class Grants {
         if (actor.owns(object)) {
             return Acls.owner(session.changes().known(), object.oid());
         }
-        long best = actor.oid();
-        long most = 0;
-        for (long role : actor.inherited()) {
-            long count = acl.ownOptions(role, column).stream().filter(wanted::contains).count();
-            if (count > most) {
-                best = role;
-                most = count;
-            }
-        }
-        return best;
+        return acl.bestGrantor(actor, column, wanted);
     }
 
     private void warn(boolean isNone, Securable object, int column) {
         Relation relation = column == 0 ? null : session.changes().known().relation(object.oid());
+        String part =
+                relation == null
+                        ? ""
+                        : "column \"" + Acls.columns(relation).get(column) + "\" of relation ";
+        warn(statement.revoke(), isNone, part + "\"" + object.name() + "\"", session);
+    }
+
+    static void warn(boolean revokes, boolean isNone, String target, DdlSession session) {
         session.warn(
-                statement.revoke() ? "01006" : "01007",
-                "%s privileges %s for %s\"%s\""
+                revokes ? "01006" : "01007",
+                "%s privileges %s for %s"
                         .formatted(
                                 isNone ? "no" : "not all",
-                                statement.revoke() ? "could be revoked" : "were granted",
-                                relation == null
-                                        ? ""
-                                        : "column \""
-                                                + Acls.columns(relation).get(column)
-                                                + "\" of relation ",
-                                object.name()));
+                                revokes ? "could be revoked" : "were granted",
+                                target));
     }
 }

@@ -27,6 +27,7 @@ import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.largeobject.RoleLocks;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoleStatement;
@@ -39,6 +40,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Gives objects their owners: new ones, by OWNER TO, and by REASSIGN OWNED and DROP OWNED.
 public final class Ownership {
@@ -146,14 +148,22 @@ public final class Ownership {
         if (schema.object(object) instanceof TypeDescriptor type) {
             schema.companionsOf(type).forEach(each -> move(each.oid(), to, changes));
         }
-        changes.put(moved(schema, object, to));
+        changes.put(
+                new RightsDescriptor(
+                        object,
+                        to,
+                        moved(
+                                Acls.explicit(schema, object),
+                                Acls.owner(schema, object),
+                                to,
+                                schema)));
     }
 
-    private static RightsDescriptor moved(Schema schema, long object, long to) {
-        long from = Acls.owner(schema, object);
-        List<Grant> grants = Acls.explicit(schema, object);
+    /// The grants with a new owner in the old one's place.
+    static @Nullable List<Grant> moved(
+            @Nullable List<Grant> grants, long from, long to, Schema schema) {
         if (grants == null) {
-            return new RightsDescriptor(object, to, null);
+            return null;
         }
         AclEditor acl = new AclEditor(List.of(), to, schema);
         for (Grant each : grants) {
@@ -165,7 +175,7 @@ public final class Ownership {
                             each.rights(),
                             each.grantable()));
         }
-        return new RightsDescriptor(object, to, acl.grants());
+        return acl.grants();
     }
 
     /// REASSIGN OWNED and DROP OWNED, in the current database.
@@ -206,8 +216,10 @@ public final class Ownership {
                 }
                 revokeAll(role.oid(), session);
                 new PolicyChanges(session).removeRole(role.oid());
+                new LargeObjectChanges(session).dropOwned(role.oid());
                 continue;
             }
+            new LargeObjectChanges(session).reassign(role.oid(), heir);
             for (Securable object : ownedBy(role, session.changes().known())) {
                 if (!(session.changes().known().object(object.oid())
                         instanceof DatabaseDescriptor.Extension)) {
@@ -286,14 +298,18 @@ public final class Ownership {
     }
 
     /// What keeps a role from being dropped, a line for each; objects of other databases are only counted.
-    static List<String> dependents(long role, DdlSession session) {
+    static List<String> dependents(long role, int linesMax, DdlSession session) {
+        LargeObjectChanges largeObjects = new LargeObjectChanges(session);
+        session.changes().lockExclusively(RoleLocks.nameOf(role));
         Schema current = session.changes().known();
         List<String> lines = new ArrayList<>(dependentsIn(current, role, true, session));
+        lines.addAll(largeObjects.describeDependents(role, linesMax));
         for (Schema other : current.catalog().schemas()) {
-            int count =
+            long count =
                     other.databaseOid() == current.databaseOid()
                             ? 0
-                            : dependentsIn(other, role, false, session).size();
+                            : dependentsIn(other, role, false, session).size()
+                                    + largeObjects.countDependents(role, other.databaseOid());
             if (count > 0) {
                 lines.add(
                         count

@@ -226,7 +226,8 @@ public final class Roles {
                                 + " because it is required by the database system");
             }
             Ownership.releaseExtensions(role.oid(), changes);
-            List<String> dependents = Ownership.dependents(role.oid(), session);
+            List<String> dependents =
+                    Ownership.dependents(role.oid(), DEPENDENTS_SHOWN_MAX, session);
             if (!dependents.isEmpty()) {
                 throw new QuorateException(
                                 ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,

@@ -60,12 +60,10 @@ public final class DeadStorages implements Graveyard {
             permanent.retainAll(unknown);
             Catalog catalog = schemas.store().load(transaction);
             dropSuspectsNamedSinceLastLook(catalog, now);
-            for (TableDescriptor table : catalog.tables()) {
-                for (ByteSlice prefix : prefixesOf(table)) {
-                    permanent.add(prefix);
-                    unknown.remove(prefix);
-                }
-            }
+            List<ByteSlice> named = new ArrayList<>(Keys.ofLargeObjects(catalog));
+            catalog.tables().forEach(table -> named.addAll(prefixesOf(table)));
+            permanent.addAll(named);
+            named.forEach(unknown::remove);
             List<ByteSlice> sessions =
                     permanent.containsAll(unknown) ? List.of() : temporary.everywhere();
             if (sessions != null) {
@@ -94,8 +92,11 @@ public final class DeadStorages implements Graveyard {
     private void dropSuspectsNamedSinceLastLook(Catalog catalog, Timestamp now) {
         if (!suspects.isEmpty() && catalog.version() != lastSchemaVersion) {
             try {
-                schemas.forEachTableVersion(
-                        lastLook, now, table -> prefixesOf(table).forEach(suspects::remove));
+                schemas.forEachVersion(
+                        lastLook,
+                        now,
+                        table -> prefixesOf(table).forEach(suspects::remove),
+                        database -> suspects.remove(Keys.ofLargeObjects(database)));
             } catch (QuorateException error) {
                 if (error.code() != ErrorCode.SNAPSHOT_TOO_OLD) {
                     throw error;

@@ -33,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -150,9 +151,13 @@ public final class SchemaManager {
         return transactions.readAt(snapshot);
     }
 
-    /// As [CatalogStore#forEachTableVersion].
-    void forEachTableVersion(Timestamp since, Timestamp until, Consumer<TableDescriptor> visitor) {
-        CatalogStore.forEachTableVersion(transactions, since, until, visitor);
+    /// As [CatalogStore#forEachVersion].
+    void forEachVersion(
+            Timestamp since,
+            Timestamp until,
+            Consumer<TableDescriptor> tables,
+            LongConsumer databases) {
+        CatalogStore.forEachVersion(transactions, since, until, tables, databases);
     }
 
     /// @param known an earlier version, so that only the differences are read

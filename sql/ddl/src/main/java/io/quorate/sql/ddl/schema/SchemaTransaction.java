@@ -33,6 +33,8 @@ import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.exec.load.PageWriter;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.largeobject.LargeObject;
+import io.quorate.sql.largeobject.RoleLocks;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.LockTag;
@@ -361,6 +363,13 @@ public final class SchemaTransaction {
     /// Keeps out other transactions that lock the same name, until this one ends.
     public void lockExclusively(String name) {
         lockObjects(List.of(name), TableLockMode.EXCLUSIVE);
+    }
+
+    /// Keeps the roles of a large object from being dropped until this transaction ends.
+    public void keepRolesOf(LargeObject object) {
+        object.roles()
+                .forEach(role ->
+                        RoleLocks.keep(role, locks, () -> temporary.over(over(manager.catalog()))));
     }
 
     private void restartIfOvertaken(Footprint footprint, Catalog newest) {

@@ -47,6 +47,11 @@ public final class KeyNames {
     public KeyNames(Map<ByteSlice, ByteSlice> rows) {
         Catalog catalog = new CatalogStore(new NoViews()).of(rows);
         for (DatabaseDescriptor database : catalog.databases()) {
+            String largeObjects =
+                    Identifiers.quote(
+                            List.of(database.name(), Schema.PG_CATALOG, "pg_largeobject"));
+            tablesByRows.put(Keys.ofLargeObjects(database.oid()), largeObjects);
+            tablesByIndex.put(Keys.ofLargeObjects(database.oid()), largeObjects);
             for (TableDescriptor table : catalog.objects(database.oid()).tables().values()) {
                 String name =
                         Identifiers.quote(List.of(database.name(), table.schema(), table.name()));

@@ -13,6 +13,7 @@ import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.system.PrivilegeFunctions;
 import io.quorate.sql.system.RelationSizes;
 import io.quorate.sql.system.StatementsView;
+import io.quorate.sql.system.pgcatalog.LargeObjectFamily;
 import io.quorate.sql.type.NetworkTypes;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.encoding.TypeText;
@@ -48,6 +49,11 @@ public final class CatalogCalls {
             case "inet_client_port" -> portOf(client.address());
             case "inet_server_addr" -> hostOf(client.serverAddress());
             case "inet_server_port" -> portOf(client.serverAddress());
+            case "obj_description" ->
+                    "pg_largeobject".equals(arguments[arguments.length - 1])
+                                    && arguments[0] instanceof Long oid
+                            ? LargeObjectFamily.commentOf(transaction, schema, oid)
+                            : overCatalog(function, arguments, schema);
             case "pg_current_wal_lsn" -> services.changeLog().current();
             case "pg_logical_emit_message" -> slots.emit(arguments);
             case "pg_create_logical_replication_slot",

@@ -5,6 +5,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.plan.explain.CallerMeter;
+import io.quorate.sql.session.largeobject.SessionLargeObjects;
 import io.quorate.sql.session.routine.SessionRoutines;
 import io.quorate.sql.session.routine.SessionTriggers;
 import io.quorate.sql.session.state.SessionScope;
@@ -19,6 +20,7 @@ public record SessionFunctions(
         CallerMeter callerMeter,
         SessionScope session,
         SessionSequences sequences,
+        SessionLargeObjects largeObjects,
         SessionSignals signals,
         CatalogCalls catalog,
         ClusterLocks locks,

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
+import io.quorate.sql.function.LargeObjectCalls;
 import io.quorate.sql.function.LockCalls;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.Volatility;
@@ -288,6 +289,12 @@ record StatementCalls(
     public boolean endSession(int processId, long timeoutMillis) {
         requireGateway();
         return functions.signals().terminate(processId, timeoutMillis);
+    }
+
+    @Override
+    public LargeObjectCalls largeObjects() {
+        requireGateway();
+        return functions.largeObjects().callsOf(context::suspend, transaction);
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.internal.replication.Publisher;
+import io.quorate.sql.largeobject.LargeObjectIds;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.notify.NotificationHub;
@@ -39,6 +40,7 @@ public record Services(
         DdlExecutor ddl,
         DdlStatements ddlStatements,
         Sequences sequences,
+        LargeObjectIds largeObjectIds,
         StatisticsKeeper statistics,
         ClusterUsage usage,
         Binder binder,

@@ -21,6 +21,7 @@ public final class Contents {
                     String, Function<Shape, Function<SystemContext, Iterable<@Nullable Object[]>>>>
             makers = new LinkedHashMap<>();
 
+    private final Map<String, SystemView.StoredRows> stored = new LinkedHashMap<>();
     private final Function<SystemContext, Definitions> definitions;
 
     public Contents(Function<SystemContext, Definitions> definitions) {
@@ -79,6 +80,11 @@ public final class Contents {
                         });
     }
 
+    /// Rows that follow the computed ones, if there are any.
+    public void ofStorage(String schemaName, String relation, SystemView.StoredRows rows) {
+        stored.put(schemaName + "." + relation, rows);
+    }
+
     /// The view of that shape.
     public SystemView view(Shape shape) {
         var maker = makers.remove(shape.schema() + "." + shape.name());
@@ -87,12 +93,14 @@ public final class Contents {
                 shape.schema(),
                 shape.name(),
                 shape.columns(),
-                maker == null ? _ -> List.of() : maker.apply(shape));
+                maker == null ? _ -> List.of() : maker.apply(shape),
+                stored.remove(shape.schema() + "." + shape.name()));
     }
 
     /// To be called when all views are made.
     public void checkAllUsed() {
         Check.that(makers.isEmpty(), "each content has its relation: %s", makers.keySet());
+        Check.that(stored.isEmpty(), "each content has its relation: %s", stored.keySet());
     }
 
     private void put(

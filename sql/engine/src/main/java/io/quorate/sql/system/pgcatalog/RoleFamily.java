@@ -190,7 +190,7 @@ public final class RoleFamily {
         return all == null || (grants.isEmpty() && column > 0) ? null : items(schema, grants);
     }
 
-    private static SqlArray items(Schema schema, List<Grant> grants) {
+    static SqlArray items(Schema schema, List<Grant> grants) {
         return SqlArray.of(
                 SqlType.TEXT, grants.stream().map(grant -> Acls.item(schema, grant)).toList());
     }

@@ -1,11 +1,19 @@
 package io.quorate.sql.exec.scan;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.exec.expression.ExpressionCompiler;
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a system view.
@@ -14,6 +22,8 @@ public final class ViewScanOperator implements Operator {
     private final Frame frame;
     private Iterator<@Nullable Object[]> rows = Collections.emptyIterator();
 
+    private @Nullable Stream<@Nullable Object[]> stored;
+
     public ViewScanOperator(PlanNode.ViewScan node, Frame frame) {
         this.node = node;
         this.frame = frame;
@@ -21,12 +31,13 @@ public final class ViewScanOperator implements Operator {
 
     @Override
     public void open() {
+        close();
         rows = node.view().rows().apply(frame.context().system()).iterator();
     }
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        while (rows.hasNext()) {
+        while (rows.hasNext() || openStored()) {
             Cancellation.step();
             @Nullable Object[] row = rows.next();
             if (frame.passes(node.filter(), row)) {
@@ -36,8 +47,56 @@ public final class ViewScanOperator implements Operator {
         return null;
     }
 
+    /// Moves on from the computed rows to the stored ones. False if there are none left.
+    private boolean openStored() {
+        SystemView.StoredRows source = node.view().storedRows();
+        if (source == null || stored != null) {
+            return false;
+        }
+        ExecutionContext context = frame.context();
+        Expr key = key();
+        Long oid =
+                key == null
+                        ? null
+                        : (Long)
+                                ExpressionCompiler.evaluatorOf(key)
+                                        .evaluate(frame, Evaluator.NO_ROW);
+        stored =
+                key != null && oid == null
+                        ? Stream.empty()
+                        : source.read(context.transaction(), context.system().schema(), oid);
+        rows = stored.iterator();
+        return rows.hasNext();
+    }
+
+    /// The value that the filter demands of the first column; null if it demands none.
+    private @Nullable Expr key() {
+        if (node.filter() == null) {
+            return null;
+        }
+        for (Expr conjunct : Exprs.conjuncts(node.filter().expr())) {
+            if (conjunct instanceof Expr.Call call && call.callee().name().equals("oideq")) {
+                for (List<Expr> sides : List.of(call.children(), call.children().reversed())) {
+                    Expr value = sides.getLast();
+                    if (sides.getFirst() instanceof Expr.ColumnRef column
+                            && column.slot() == 0
+                            && Exprs.isRowless(value)
+                            && !Exprs.containsSubquery(value)
+                            && !Exprs.callsRoutine(value)) {
+                        return value;
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
     @Override
     public void close() {
+        if (stored != null) {
+            stored.close();
+            stored = null;
+        }
         rows = Collections.emptyIterator();
     }
 }

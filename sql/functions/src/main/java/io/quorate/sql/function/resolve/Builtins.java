@@ -40,6 +40,7 @@ import io.quorate.sql.function.system.CatalogCalls;
 import io.quorate.sql.function.system.EnumFunctions;
 import io.quorate.sql.function.system.Identifiers;
 import io.quorate.sql.function.system.InformationFunctions;
+import io.quorate.sql.function.system.LargeObjectFunctions;
 import io.quorate.sql.function.system.ModifierFunctions;
 import io.quorate.sql.function.system.StatisticsFunctions;
 import io.quorate.sql.function.system.SystemFunctions;
@@ -108,6 +109,7 @@ final class Builtins {
         SystemFunctions.register(registry);
         UuidFunctions.register(registry);
         StatisticsFunctions.register(registry);
+        LargeObjectFunctions.register(registry);
         CryptoFunctions.register(registry);
         InformationFunctions.register(registry);
         UnsignedFunctions.register(registry);

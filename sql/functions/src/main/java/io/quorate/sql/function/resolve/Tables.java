@@ -42,6 +42,7 @@ final class Tables {
         rows.addAll(rows("further-functions.tsv"));
         rows.addAll(rows("newer-functions.tsv"));
         rows.addAll(rows("enum-functions.tsv"));
+        rows.addAll(rows("large-object-functions.tsv"));
         rows.addAll(rows("range-functions.tsv"));
         rows.addAll(rows("tsvector-functions.tsv"));
         rows.addAll(rows("text-analysis-functions.tsv"));

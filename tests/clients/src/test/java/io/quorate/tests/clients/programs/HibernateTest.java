@@ -14,18 +14,24 @@ import jakarta.persistence.Enumerated;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
+import jakarta.persistence.Lob;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OptimisticLockException;
 import jakarta.persistence.Version;
+import java.io.BufferedReader;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.sql.Blob;
+import java.sql.Clob;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
@@ -73,6 +79,40 @@ class HibernateTest {
 
         Instant published;
         byte[] cover;
+    }
+
+    @Entity(name = "Manuscript")
+    static class Manuscript {
+        @Id long id;
+        @Lob String summary;
+        @Lob byte[] thumbnail;
+        @Lob Blob scan;
+        @Lob Clob body;
+    }
+
+    @Test
+    void storesLargeObjects(QuorateCluster cluster) throws SQLException {
+        AppDatabase database = AppDatabase.create(cluster, "hibernate_lob");
+        String text = "Grüße ".repeat(3_000);
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        try (SessionFactory factory = open(database, 1, "create-only")) {
+            Manuscript saved = new Manuscript();
+            saved.summary = text;
+            saved.thumbnail = bytes;
+            saved.scan = Hibernate.getLobHelper().createBlob(bytes);
+            saved.body = Hibernate.getLobHelper().createClob(text);
+            factory.inTransaction(session -> session.persist(saved));
+            factory.inTransaction(session -> session.find(Manuscript.class, 0L).summary += "!");
+            factory.inTransaction(session ->
+                    session.doWork(_ -> {
+                        Manuscript found = session.find(Manuscript.class, 0L);
+                        assertThat(found.summary).isEqualTo(text + "!");
+                        assertThat(found.thumbnail).isEqualTo(bytes);
+                        assertThat(found.scan.getBinaryStream()).hasBinaryContent(bytes);
+                        assertThat(new BufferedReader(found.body.getCharacterStream()).lines())
+                                .containsExactly(text);
+                    }));
+        }
     }
 
     @Test
@@ -148,7 +188,7 @@ class HibernateTest {
 
     private static SessionFactory open(AppDatabase database, int node, String schemaAction) {
         return new Configuration()
-                .addAnnotatedClasses(Author.class, Book.class)
+                .addAnnotatedClasses(Author.class, Book.class, Manuscript.class)
                 .setJdbcUrl(database.url(node))
                 .setCredentials(database.name(), AppDatabase.PASSWORD)
                 .setProperty("hibernate.hbm2ddl.auto", schemaAction)

@@ -1,0 +1,276 @@
+package io.quorate.sql.session.largeobject;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryAccount;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.catalog.part.RightsDescriptor.Right;
+import io.quorate.sql.function.LargeObjectCalls;
+import io.quorate.sql.largeobject.LargeObject;
+import io.quorate.sql.largeobject.LargeObjectData;
+import io.quorate.sql.largeobject.LargeObjectStore;
+import io.quorate.sql.largeobject.RoleLocks;
+import io.quorate.sql.session.largeobject.Descriptors.Descriptor;
+import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.ActiveTransaction;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Carries out a session's calls on large objects. A change is a statement inside the calling one, like that of a volatile
+/// routine. `lo_get` reads what the calling statement sees, and a read-only descriptor keeps that view.
+public final class SessionLargeObjects {
+    private final Services services;
+    private final SessionScope session;
+    private final ActiveTransaction active;
+    private final Descriptors descriptors;
+    private final Runnable requireSessionTransaction;
+
+    /// The statement that calls a function.
+    public interface Caller {
+        /// Puts the statement aside. The result resumes it.
+        Runnable suspend(boolean sharesView);
+    }
+
+    /// @param requireSessionTransaction restarts a statement that was to commit by itself
+    public SessionLargeObjects(
+            Services services,
+            SessionScope session,
+            MemoryAccount memory,
+            Runnable requireSessionTransaction) {
+        this.services = services;
+        this.session = session;
+        this.requireSessionTransaction = requireSessionTransaction;
+        active = session.transactions().active();
+        descriptors =
+                new Descriptors(session.transactions().undo(), memory.open("an open large object"));
+        session.transactions().completion().addListener(descriptors);
+    }
+
+    public LargeObjectCalls callsOf(Caller caller, InternalTransaction transaction) {
+        return new Calls(caller, transaction);
+    }
+
+    private final class Calls implements LargeObjectCalls {
+        private final Caller caller;
+        private final InternalTransaction transaction;
+        private final LargeObjectStore store;
+
+        Calls(Caller caller, InternalTransaction transaction) {
+            this.caller = caller;
+            this.transaction = transaction;
+            store = new LargeObjectStore(transaction, session.login().database());
+        }
+
+        @Override
+        public long create(long wanted, ByteSlice content) {
+            ClusterFeature.LARGE_OBJECTS.require(services.env());
+            return change(() -> {
+                long owner = session.principal().oid();
+                RoleLocks.keep(
+                        owner,
+                        session.transactions().locks(),
+                        session.transactions().visibleSchema()::newestSchema);
+                long oid =
+                        wanted != 0
+                                ? wanted
+                                : services.largeObjectIds().next(each -> store.find(each) != null);
+                store.create(oid, owner);
+                store.data(oid).write(0, content);
+                return oid;
+            });
+        }
+
+        @Override
+        public void unlink(long oid) {
+            change(
+                    oid,
+                    object -> {
+                        object.requireOwner(session.principal());
+                        store.delete(oid);
+                    });
+            descriptors.closeAll(each -> each.oid() == oid);
+        }
+
+        @Override
+        public ByteSlice get(long oid, long position, int length) {
+            return nested(
+                    true,
+                    () -> {
+                        authorize(store.require(oid), false);
+                        return store.data(oid).read(valid(position), length);
+                    });
+        }
+
+        @Override
+        public void put(long oid, long position, ByteSlice bytes) {
+            change(
+                    oid,
+                    object -> {
+                        authorize(object, true);
+                        store.data(oid).write(valid(position), bytes);
+                    });
+        }
+
+        @Override
+        public long open(long oid, boolean isWritable) {
+            requireSessionTransaction.run();
+            if (isWritable && !active.readsPast()) {
+                authorize(readCurrent(() -> store.require(oid)), true);
+                return descriptors.open(oid, true, transaction, null);
+            }
+            return nested(
+                    true,
+                    () -> {
+                        authorize(store.require(oid), isWritable);
+                        return descriptors.open(oid, isWritable, transaction, transaction.view());
+                    });
+        }
+
+        @Override
+        public void close(long number) {
+            descriptors.require(number, transaction);
+            descriptors.close(number);
+        }
+
+        @Override
+        public ByteSlice read(long number, int length) {
+            Descriptor open = descriptors.require(number, transaction);
+            ByteSlice bytes =
+                    readThrough(open, () -> store.data(open.oid()).read(open.position(), length));
+            descriptors.move(number, open, open.position() + bytes.length());
+            return bytes;
+        }
+
+        @Override
+        public void write(long number, ByteSlice bytes) {
+            Descriptor open = writable(number);
+            change(open.oid(), _ -> store.data(open.oid()).write(open.position(), bytes));
+            descriptors.move(number, open, open.position() + bytes.length());
+        }
+
+        @Override
+        public long position(long number) {
+            return descriptors.require(number, transaction).position();
+        }
+
+        @Override
+        public void seek(long number, long position) {
+            descriptors.move(number, descriptors.require(number, transaction), valid(position));
+        }
+
+        @Override
+        public long size(long number) {
+            Descriptor open = descriptors.require(number, transaction);
+            return readThrough(open, store.data(open.oid())::size);
+        }
+
+        @Override
+        public void truncate(long number, long size) {
+            change(writable(number).oid(), object -> store.data(object.oid()).truncate(size));
+        }
+
+        private Descriptor writable(long number) {
+            Descriptor open = descriptors.require(number, transaction);
+            if (!open.isWritable()) {
+                throw new QuorateException(
+                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "large object descriptor " + number + " was not opened for writing");
+            }
+            return open;
+        }
+
+        private <T> T readThrough(Descriptor open, Supplier<T> read) {
+            Transaction.View view = open.view();
+            if (view == null) {
+                return readCurrent(read);
+            }
+            List<T> result = new ArrayList<>(1);
+            view.read(() -> result.add(read.get()));
+            return result.getFirst();
+        }
+
+        /// As in PostgreSQL, REPEATABLE READ sees later commits here. A SERIALIZABLE or read-only transaction keeps its snapshot.
+        private <T> T readCurrent(Supplier<T> read) {
+            boolean leavesSnapshot =
+                    active.isolation() == Isolation.REPEATABLE_READ && !active.isReadOnly();
+            return nested(
+                    false,
+                    () -> {
+                        transaction.beginStatement();
+                        return leavesSnapshot
+                                ? transaction.constraints().atLatest(read)
+                                : read.get();
+                    });
+        }
+
+        private void change(long oid, Consumer<LargeObject> work) {
+            change(() -> {
+                work.accept(store.lock(oid));
+                return oid;
+            });
+        }
+
+        private long change(Supplier<Long> work) {
+            if (active.isReadOnly() || active.readsPast()) {
+                throw new QuorateException(
+                        ErrorCode.READ_ONLY_SQL_TRANSACTION,
+                        "cannot change a large object in a read-only transaction");
+            }
+            requireSessionTransaction.run();
+            return nested(false, () -> store.inStatement(work));
+        }
+
+        private <T> T nested(boolean sharesView, Supplier<T> work) {
+            Runnable resume = caller.suspend(sharesView);
+            try {
+                return work.get();
+            } finally {
+                resume.run();
+            }
+        }
+    }
+
+    private void authorize(LargeObject object, boolean writes) {
+        Principal principal = session.principal();
+        object.require(principal, Right.SELECT);
+        if (writes) {
+            object.require(principal, Right.UPDATE);
+        }
+        if (active.hasChosenSnapshot() && !principal.isSuperuser()) {
+            requireStillReadable(object, principal);
+        }
+    }
+
+    /// A snapshot of the past must not undo a REVOKE. An object that has been deleted since is only for its owner.
+    private void requireStillReadable(LargeObject past, Principal principal) {
+        InternalTransaction reader = services.schemas().begin(true);
+        try {
+            LargeObject now =
+                    new LargeObjectStore(reader, session.login().database()).find(past.oid());
+            if (now == null) {
+                past.requireOwner(principal);
+            } else {
+                now.require(principal, Right.SELECT);
+            }
+        } finally {
+            reader.rollback();
+        }
+    }
+
+    private static long valid(long position) {
+        if (position < 0 || position > LargeObjectData.BYTES_MAX) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE,
+                    "invalid large object seek target: " + position);
+        }
+        return position;
+    }
+}
