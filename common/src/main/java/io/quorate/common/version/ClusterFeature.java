@@ -91,6 +91,7 @@ public enum ClusterFeature {
     RELATION_ROW_TYPES(4, "the row type of a view or catalog"),
     SESSION_ENCRYPTION(4, "a report on the encryption of sessions"),
     LARGE_OBJECTS(4, "a large object"),
+    DISABLED_FOREIGN_KEYS(4, "a disabled foreign key"),
     ;
 
     private final int since;

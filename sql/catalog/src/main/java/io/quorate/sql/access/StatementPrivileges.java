@@ -1,5 +1,6 @@
 package io.quorate.sql.access;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
@@ -325,10 +326,11 @@ public final class StatementPrivileges {
             case ObjectStatement.CommentOn comment
                     when comment.kind() == ObjectKind.PUBLICATION -> {}
             case ObjectStatement.AlterObject alter when alter.kind() == ObjectKind.LARGE_OBJECT -> {
-// The owner is checked under the object's lock, also for a comment.
-}
-case ObjectStatement.CommentOn comment when comment.kind() == ObjectKind.LARGE_OBJECT -> {}
-case ObjectStatement.AlterObject alter ->
+                // The owner is checked under the object's lock, also for a comment.
+            }
+            case ObjectStatement.CommentOn comment
+                    when comment.kind() == ObjectKind.LARGE_OBJECT -> {}
+            case ObjectStatement.AlterObject alter ->
                     requireOwner(alter.kind(), alter.name())
                             .forEach(object -> alter(object, alter.action()));
             case ObjectStatement.CreateTrigger _, ObjectStatement.RenameTrigger _ -> {
@@ -348,6 +350,8 @@ case ObjectStatement.AlterObject alter ->
             case ObjectStatement.CommentOn comment -> requireOwner(comment.kind(), comment.name());
             case ObjectStatement.Drop drop ->
                     drop.names().forEach(name -> objects(drop.kind(), name).forEach(this::drop));
+            case ObjectStatement.InvalidateConstraints _ ->
+                    throw Principal.refusal("permission denied for table pg_constraint");
             case ObjectStatement.Truncate truncate -> truncate(truncate);
             case ObjectStatement.OnRoutines _, ObjectStatement.OnOperators _ -> {
                 // Overloads are resolved as it runs, so it checks as it goes.
@@ -460,6 +464,7 @@ case ObjectStatement.AlterObject alter ->
         switch (object.kind()) {
             case DATABASE -> requireCreateDatabase("change owner of database");
             case SCHEMA -> principal.require(Right.CREATE, database());
+            case LARGE_OBJECT -> throw Check.unreachable("the catalog has no large objects");
             case TABLE, SEQUENCE, TYPE, FUNCTION ->
                     Principal.of(principal.schema(), owner.oid())
                             .requireOnSchema(Right.CREATE, object.namespace());
@@ -470,6 +475,7 @@ case ObjectStatement.AlterObject alter ->
         switch (object.kind()) {
             case DATABASE -> requireCreateDatabase("rename database");
             case SCHEMA -> principal.require(Right.CREATE, database());
+            case LARGE_OBJECT -> throw Check.unreachable("the catalog has no large objects");
             case TABLE, SEQUENCE, TYPE, FUNCTION ->
                     principal.requireOnSchema(Right.CREATE, object.namespace());
         }

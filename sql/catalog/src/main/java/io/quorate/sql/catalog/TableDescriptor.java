@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// @param partitioning null unless its partitions share its storage
 /// @param statistics what the planner knows of the rows; null if nothing
 /// @param replicas how many its rows are to have; 0 for the cluster's default
+/// @param disabledForeignKeys the oids of the keys, from or to this table, that neither check nor act on changes of its rows
 public record TableDescriptor(
         long oid,
         String schema,
@@ -62,7 +63,8 @@ public record TableDescriptor(
         int replicas,
         Inheritance inheritance,
         RowSecurity rowSecurity,
-        TablePlacement placement)
+        TablePlacement placement,
+        List<Long> disabledForeignKeys)
         implements Relation, CatalogObject.InSchema {
 
     /// A table's row type has the table's oid, and arrays of it that oid plus this.
@@ -73,6 +75,7 @@ public record TableDescriptor(
         secondary = List.copyOf(secondary);
         checks = List.copyOf(checks);
         foreignKeys = List.copyOf(foreignKeys);
+        disabledForeignKeys = List.copyOf(disabledForeignKeys);
         triggers = List.copyOf(triggers);
         Check.that(
                 primary.primary() && primary.unique(), "the primary index is primary and unique");
@@ -91,6 +94,11 @@ public record TableDescriptor(
     /// Whether its rows are in partitions that are tables.
     public boolean isPartitioned() {
         return inheritance.key() != null;
+    }
+
+    /// Whether changes of its rows run the checks or actions of a foreign key from or to it.
+    public boolean enforces(ForeignKeyDescriptor key) {
+        return !disabledForeignKeys.contains(key.oid());
     }
 
     public boolean writesBlocked() {
@@ -449,6 +457,7 @@ public record TableDescriptor(
                 .mapEach(TableDescriptor::secondary, each -> each.renumbered(ids))
                 .mapEach(TableDescriptor::checks, each -> each.renumbered(ids))
                 .mapEach(TableDescriptor::foreignKeys, each -> each.renumbered(ids))
+                .mapEach(TableDescriptor::disabledForeignKeys, ids::id)
                 .mapEach(TableDescriptor::triggers, each -> each.renumbered(ids))
                 .map(TableDescriptor::query, old -> old.renumbered(ids))
                 .map(TableDescriptor::partitioning, old -> old.renumbered(ids))

@@ -47,7 +47,8 @@ public final class TableDraft {
                         0,
                         Inheritance.NONE,
                         RowSecurity.NONE,
-                        TablePlacement.NONE));
+                        TablePlacement.NONE,
+                        List.of()));
     }
 
     TableDraft(TableDescriptor previous) {
@@ -94,6 +95,11 @@ public final class TableDraft {
 
     public TableDraft foreignKeys(List<ForeignKeyDescriptor> keys) {
         table.set(TableDescriptor::foreignKeys).to(keys);
+        return this;
+    }
+
+    public TableDraft disabledForeignKeys(List<Long> oids) {
+        table.set(TableDescriptor::disabledForeignKeys).to(oids);
         return this;
     }
 

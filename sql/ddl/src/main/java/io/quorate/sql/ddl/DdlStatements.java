@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl;
 
-import io.quorate.sql.ddl.role.LargeObjectChanges;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -22,6 +21,7 @@ import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.resolve.UserTypes;
+import io.quorate.sql.ddl.role.LargeObjectChanges;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.routine.StandardBodies;
@@ -197,6 +197,8 @@ public final class DdlStatements {
                 yield "DROP " + drop.kind().sql();
             }
             case ObjectStatement.OnRoutines routines -> ddl.run(routines.command(), session);
+            case ObjectStatement.InvalidateConstraints update ->
+                    "UPDATE " + ConstraintInvalidation.run(update, session);
             case ObjectStatement.Truncate truncate -> {
                 ddl.truncate(truncate, session);
                 yield "TRUNCATE TABLE";
@@ -205,15 +207,18 @@ public final class DdlStatements {
                 ddl.createSequence(create, session);
                 yield "CREATE SEQUENCE";
             }
-            case ObjectStatement.AlterObject alter when alter.kind() == ObjectKind.LARGE_OBJECT && alter.action() instanceof AlterAction.OwnerTo to -> {
-new LargeObjectChanges(session).changeOwner(alter.name(), to.owner());
-yield "ALTER LARGE OBJECT";
-}
-case ObjectStatement.CommentOn comment when comment.kind() == ObjectKind.LARGE_OBJECT -> {
-new LargeObjectChanges(session).comment(comment.name(), comment.comment());
-yield "COMMENT";
-}
-case ObjectStatement.CommentOn comment -> {
+            case ObjectStatement.AlterObject alter
+                    when alter.kind() == ObjectKind.LARGE_OBJECT
+                            && alter.action() instanceof AlterAction.OwnerTo to -> {
+                new LargeObjectChanges(session).changeOwner(alter.name(), to.owner());
+                yield "ALTER LARGE OBJECT";
+            }
+            case ObjectStatement.CommentOn comment
+                    when comment.kind() == ObjectKind.LARGE_OBJECT -> {
+                new LargeObjectChanges(session).comment(comment.name(), comment.comment());
+                yield "COMMENT";
+            }
+            case ObjectStatement.CommentOn comment -> {
                 Comments.comment(comment, session);
                 yield "COMMENT";
             }

@@ -1,5 +1,9 @@
 package io.quorate.sql.parse;
 
+import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.kind.Persistence;
 import io.quorate.sql.parse.cursor.Tokens;
@@ -49,8 +53,9 @@ final class Statements {
 
     private @Nullable Statement common(Token first) {
         return switch (first.text()) {
-            case "select", "values", "table", "with", "insert", "update", "delete", "merge" ->
+            case "select", "values", "table", "with", "insert", "delete", "merge" ->
                     grammar.data.queryOrChange();
+            case "update" -> update();
             case "begin" -> grammar.session.begin();
             case "start" -> grammar.session.start();
             case "commit", "end" -> grammar.session.commit();
@@ -70,6 +75,29 @@ final class Statements {
             case "close" -> grammar.utilities.close();
             default -> null;
         };
+    }
+
+    /// One form of UPDATE is a schema change.
+    private Statement update() {
+        Statement statement = grammar.data.queryOrChange();
+        return statement instanceof DataStatement.Update update && invalidatesConstraints(update)
+                ? new ObjectStatement.InvalidateConstraints(
+                        update.table(), update.where(), update.position())
+                : statement;
+    }
+
+    private static boolean invalidatesConstraints(DataStatement.Update update) {
+        QualifiedName table = update.table().name();
+        return table.last().equals("pg_constraint")
+                && (table.qualifier().isEmpty() || table.qualifier().getLast().equals("pg_catalog"))
+                && update.from().isEmpty()
+                && update.returning().isEmpty()
+                && update.assignments().size() == 1
+                && update.assignments().getFirst() instanceof DataStatement.Assignment.Single set
+                && set.target().column().text().equals("convalidated")
+                && set.target().accessors().isEmpty()
+                && set.value() instanceof Expression.BooleanLiteral literal
+                && !literal.value();
     }
 
     private @Nullable Statement definition(Token first) {

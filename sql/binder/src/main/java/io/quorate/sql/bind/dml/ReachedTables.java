@@ -120,7 +120,7 @@ final class ReachedTables {
         List<BoundTable.Reference> references = new ArrayList<>();
         for (ForeignKeyDescriptor key : table.foreignKeys()) {
             TableDescriptor referenced = schema.table(key.referencedTable());
-            if (referenced != null) {
+            if (referenced != null && table.enforces(key)) {
                 references.add(new BoundTable.Reference(key, referenced, partitionsOf(referenced)));
             }
         }
@@ -142,6 +142,9 @@ final class ReachedTables {
             for (Reference reference :
                     referring.computeIfAbsent(
                             referenced.oid(), _ -> Hierarchy.ownReferencesTo(referenced, schema))) {
+                if (!table.enforces(reference.key())) {
+                    continue;
+                }
                 BoundTable.Dependent search =
                         searches.computeIfAbsent(
                                 reference.key().oid(), _ -> dependent(referenced, reference));

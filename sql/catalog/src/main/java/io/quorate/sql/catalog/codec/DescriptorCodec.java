@@ -55,6 +55,9 @@ public final class DescriptorCodec {
     /// Of a table with a [TablePlacement], from cluster version 4 on. It too has the parts of the versions before.
     private static final int WITH_PLACEMENT = 18;
 
+    /// Of a table with disabled foreign keys, from cluster version 4 on.
+    private static final int WITH_DISABLED_KEYS = 19;
+
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
 
@@ -143,18 +146,8 @@ public final class DescriptorCodec {
 
     public static ByteSlice write(TableDescriptor table) {
         ByteWriter out = new ByteWriter(256);
-        boolean isPlaced = !table.placement().equals(TablePlacement.NONE);
-        boolean isSecured = isPlaced || !table.rowSecurity().equals(RowSecurity.NONE);
-        boolean hasTriggers = isSecured || !table.triggers().isEmpty();
-        boolean inherits = hasTriggers || !table.inheritance().equals(Inheritance.NONE);
-        out.putByte(
-                isPlaced
-                        ? WITH_PLACEMENT
-                        : isSecured
-                                ? WITH_ROW_SECURITY
-                                : hasTriggers
-                                        ? WITH_TRIGGERS
-                                        : inherits ? WITH_INHERITANCE : VERSION);
+        int version = versionOf(table);
+        out.putByte(version);
         out.putVarLong(table.oid());
         out.putString(table.schema());
         out.putString(table.name());
@@ -167,7 +160,7 @@ public final class DescriptorCodec {
         out.putVarInt(table.nextColumnId());
         out.putVarLong(table.blockedIn());
         writeList(table.foreignKeys(), out, DescriptorCodec::writeForeignKey);
-        if (hasTriggers) {
+        if (version >= WITH_TRIGGERS) {
             PartCodecs.TRIGGERS.write(table.triggers(), out);
         }
         MaterializedQuery query = table.query();
@@ -183,16 +176,36 @@ public final class DescriptorCodec {
         }
         PartitionCodec.write(table.partitioning(), out);
         out.putVarInt(table.replicas());
-        if (inherits) {
+        if (version >= WITH_INHERITANCE) {
             PartitionCodec.INHERITANCE.write(table.inheritance(), out);
         }
-        if (isSecured) {
+        if (version >= WITH_ROW_SECURITY) {
             PartCodecs.ROW_SECURITY.write(table.rowSecurity(), out);
         }
-        if (isPlaced) {
+        if (version >= WITH_PLACEMENT) {
             PartCodecs.PLACEMENT.write(table.placement(), out);
         }
+        if (version >= WITH_DISABLED_KEYS) {
+            writeList(table.disabledForeignKeys(), out, (oid, to) -> to.putVarLong(oid));
+        }
         return out.toSlice();
+    }
+
+    /// The oldest version that has all parts of the table.
+    private static int versionOf(TableDescriptor table) {
+        if (!table.disabledForeignKeys().isEmpty()) {
+            return WITH_DISABLED_KEYS;
+        }
+        if (!table.placement().equals(TablePlacement.NONE)) {
+            return WITH_PLACEMENT;
+        }
+        if (!table.rowSecurity().equals(RowSecurity.NONE)) {
+            return WITH_ROW_SECURITY;
+        }
+        if (!table.triggers().isEmpty()) {
+            return WITH_TRIGGERS;
+        }
+        return table.inheritance().equals(Inheritance.NONE) ? VERSION : WITH_INHERITANCE;
     }
 
     public static TableDescriptor readTable(ByteSlice bytes) {
@@ -252,7 +265,8 @@ public final class DescriptorCodec {
                         ? PartitionCodec.INHERITANCE.read(in)
                         : Inheritance.NONE,
                 version >= WITH_ROW_SECURITY ? PartCodecs.ROW_SECURITY.read(in) : RowSecurity.NONE,
-                version >= WITH_PLACEMENT ? PartCodecs.PLACEMENT.read(in) : TablePlacement.NONE);
+                version >= WITH_PLACEMENT ? PartCodecs.PLACEMENT.read(in) : TablePlacement.NONE,
+                version >= WITH_DISABLED_KEYS ? readList(in, ByteReader::getVarLong) : List.of());
     }
 
     public static ByteSlice write(ViewDescriptor view) {
@@ -375,12 +389,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_PLACEMENT) {
+        if (version < 1 || version > WITH_DISABLED_KEYS) {
             throw new CorruptBytes(
                     "a descriptor of version "
                             + version
                             + ", this release reads 1 to "
-                            + WITH_PLACEMENT);
+                            + WITH_DISABLED_KEYS);
         }
         return version;
     }

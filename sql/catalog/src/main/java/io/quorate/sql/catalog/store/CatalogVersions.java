@@ -131,6 +131,8 @@ public final class CatalogVersions {
             required.addIf(index.hashBuckets() > 0, ClusterFeature.HASH_SHARDING);
         }
         required.addIf(!table.rowSecurity().equals(RowSecurity.NONE), ClusterFeature.ROW_SECURITY);
+        required.addIf(
+                !table.disabledForeignKeys().isEmpty(), ClusterFeature.DISABLED_FOREIGN_KEYS);
         TablePlacement placement = table.placement();
         required.addIf(
                 placement.colocate() != null || placement.colocationGroup() != null,

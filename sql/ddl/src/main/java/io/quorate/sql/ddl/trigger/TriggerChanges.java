@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.trigger;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
@@ -27,6 +28,8 @@ import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The statements that create, change and drop the triggers of a table or view.
@@ -245,13 +248,11 @@ public final class TriggerChanges {
     public void setState(AlterAction.SetTriggers action, TableDescriptor found, boolean only) {
         TriggerDescriptor.State state =
                 TriggerDescriptor.State.valueOf(action.state().toUpperCase(Locale.ROOT));
-        if (action.isAll()
-                && state == TriggerDescriptor.State.DISABLED
-                && !(found.foreignKeys().isEmpty()
-                        && changes.known().referencesTo(found).isEmpty())) {
-            throw DdlErrors.unsupported(
-                            "DISABLE TRIGGER ALL on a table with foreign keys", action.position())
-                    .withHint("DISABLE TRIGGER USER leaves the foreign keys in force.");
+        if (action.isAll()) {
+            for (TableDescriptor each :
+                    only ? List.of(found) : Hierarchy.withPartitions(found, changes.known())) {
+                setForeignKeys(each, state == TriggerDescriptor.State.DISABLED);
+            }
         }
         if (action.name() == null && found.triggers().isEmpty()) {
             changes.lockAgainstWrites(List.of(found));
@@ -268,6 +269,33 @@ public final class TriggerChanges {
                         table, trigger, (each, clone) -> store.put(each, clone.withState(state)));
             }
         }
+    }
+
+    /// Switches the present foreign keys from and to a table, which are system triggers in PostgreSQL.
+    private void setForeignKeys(TableDescriptor table, boolean disables) {
+        Schema schema = changes.known();
+        SortedSet<Long> disabled = new TreeSet<>();
+        if (disables) {
+            table.foreignKeys().forEach(key -> disabled.add(key.oid()));
+            for (TableDescriptor above : Hierarchy.lineage(table, schema)) {
+                schema.referencesTo(above).forEach(each -> disabled.add(each.key().oid()));
+            }
+        }
+        if (disabled.isEmpty() && table.disabledForeignKeys().isEmpty()) {
+            return;
+        }
+        if (!session.principal().isSuperuser()) {
+            throw Principal.refusal(
+                            "permission denied: the foreign keys of \""
+                                    + table.name()
+                                    + "\" are system triggers")
+                    .withHint(
+                            "ENABLE or DISABLE TRIGGER USER leaves the foreign keys as they are.");
+        }
+        session.refusePending(table, "ALTER TABLE");
+        store.takeOver(table);
+        changes.put(
+                store.current(table).change().disabledForeignKeys(List.copyOf(disabled)).build());
     }
 
     private TableDescriptor ownedTable(QualifiedName name, String trigger) {

@@ -62,7 +62,8 @@ public record RowFilters(
                         0,
                         Inheritance.NONE,
                         RowSecurity.NONE,
-                        TablePlacement.NONE);
+                        TablePlacement.NONE,
+                        List.of());
         BindContext names = new BindContext(schema.get(), List.of(), SessionFormat.DEFAULT);
         ComputedColumns computed =
                 new ComputedColumns(planner.computed(table, binder.generatedOf(table, names)));

@@ -3,6 +3,7 @@ package io.quorate.sql.session.body;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.nested.BodyStatement;
+import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
@@ -62,6 +63,7 @@ final class BodyRules {
         return utility instanceof UtilityStatement.Explain
                 || utility instanceof UtilityStatement.DeclareCursor
                 || utility instanceof UtilityStatement.Call
+                || utility instanceof ObjectStatement.InvalidateConstraints
                 || (utility instanceof TableStatement.CreateTableAs create
                         && !create.materializedView());
     }

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.scan;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -64,7 +65,11 @@ public final class ViewScanOperator implements Operator {
         stored =
                 key != null && oid == null
                         ? Stream.empty()
-                        : source.read(context.transaction(), context.system().schema(), oid);
+                        : source.read(
+                                context.transaction(),
+                                Check.present(context.system(), "a session reads the view")
+                                        .schema(),
+                                oid);
         rows = stored.iterator();
         return rows.hasNext();
     }

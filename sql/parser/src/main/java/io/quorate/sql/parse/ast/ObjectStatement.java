@@ -183,6 +183,11 @@ public sealed interface ObjectStatement extends Statement {
     record AlterObject(ObjectKind kind, QualifiedName name, AlterAction action, int position)
             implements ObjectStatement {}
 
+    /// `UPDATE pg_constraint SET convalidated = false [WHERE …]`, the only change of a system catalog.
+    record InvalidateConstraints(
+            TableExpression.TableReference catalog, @Nullable Expression where, int position)
+            implements ObjectStatement {}
+
     /// @param events `insert`, `delete`, `update` or `truncate`
     /// @param columns of `UPDATE OF`
     /// @param timing `before`, `after` or `instead_of`

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.QuorateCluster;
 import io.quorate.embedded.junit.QuorateTest;
+import io.quorate.tests.clients.Rows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -100,6 +102,12 @@ class ExternalProgramsTest {
         copy(PROGRAMS.resolve("activerecord"));
         assertThat(AppDatabase.create(cluster, "rails").run(work, "ruby", "client.rb"))
                 .endsWith("passed\n");
+
+        AppDatabase fixtures = AppDatabase.create(cluster, "rails_fixtures");
+        try (Connection admin = cluster.dataSource().getConnection()) {
+            Rows.execute(admin, "ALTER ROLE rails_fixtures SUPERUSER");
+        }
+        assertThat(fixtures.run(work, "ruby", "fixtures.rb")).endsWith("Ada\nenforced again\n");
     }
 
     @ParameterizedTest

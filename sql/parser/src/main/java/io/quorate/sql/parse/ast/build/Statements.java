@@ -168,6 +168,12 @@ public final class Statements {
         return limitOne(select(items(values), List.of(source), condition).body());
     }
 
+    /// `SELECT values FROM source WHERE condition`.
+    public static Query allRows(
+            List<Expression> values, TableExpression source, @Nullable Expression condition) {
+        return select(items(values), List.of(source), condition);
+    }
+
     /// `SELECT count(*) FROM table`.
     public static Query countRows(TableExpression table) {
         return select(items(List.of(Expressions.countAll())), List.of(table), null);
