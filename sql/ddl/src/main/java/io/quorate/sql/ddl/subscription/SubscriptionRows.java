@@ -121,9 +121,8 @@ public record SubscriptionRows(InternalTransaction transaction, long oid) {
     }
 
     void delete() {
-        if (transaction.lockNewest(key()) != null) {
-            transaction.delete(key());
-        }
+        transaction.lockNewest(key());
+transaction.delete(key());
         setTables(Set.of(), false);
     }
 
