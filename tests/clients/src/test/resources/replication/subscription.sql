@@ -1,6 +1,7 @@
 -- On both sides.
 CREATE TYPE mood AS ENUM ('low', 'high'); CREATE DOMAIN positive AS int NOT NULL CHECK (VALUE > 0)
-CREATE TABLE plain (k int PRIMARY KEY, n positive DEFAULT 1, big text, twice int GENERATED ALWAYS AS (n * 2) STORED, id int GENERATED ALWAYS AS IDENTITY)
+CREATE FUNCTION one() RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN 1; END'
+CREATE TABLE plain (k int PRIMARY KEY, n positive DEFAULT one(), big text, twice int GENERATED ALWAYS AS (n * 2) STORED, id int GENERATED ALWAYS AS IDENTITY)
 CREATE INDEX ON plain ((n + k))
 CREATE TABLE child (k int PRIMARY KEY, parent int REFERENCES plain ON DELETE CASCADE, place int UNIQUE DEFERRABLE)
 CREATE TABLE grandchild (k int PRIMARY KEY REFERENCES child ON DELETE CASCADE)

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -273,6 +274,16 @@ public record TableDescriptor(
     /// @param newNextColumnId above every number that was ever used
     public TableDescriptor withColumns(List<ColumnDescriptor> newColumns, int newNextColumnId) {
         return change().columns(newColumns).nextColumnId(newNextColumnId).build();
+    }
+
+    /// The table as it acts on rows that have values for these columns.
+    public TableDescriptor withoutDefaultsOf(List<ColumnDescriptor> given) {
+        Set<ColumnDescriptor> assigned = Set.copyOf(given);
+        return withColumns(
+                columns.stream()
+                        .map(each -> assigned.contains(each) ? each.withDefault(null) : each)
+                        .toList(),
+                nextColumnId);
     }
 
     public TableDescriptor withPrimary(IndexDescriptor newPrimary) {

@@ -10,7 +10,7 @@ import java.util.List;
 
 /// The facts about a local table that decide how a subscription writes it. If DDL changes one, the transaction begins again.
 ///
-/// @param runsCode whether a write may call a trigger or another routine, which sees the other tables
+/// @param runsCode whether a write may fire a trigger, or check a constraint that sees other rows
 /// @param isCaptured whether a replication slot may pass its changes on
 /// @param root the oid of the table at the top of its partitions, or its own
 public record SubscribedTable(
@@ -22,7 +22,7 @@ public record SubscribedTable(
                 table.ownerIn(schema),
                 members.stream()
                         .anyMatch(each ->
-                                Uses.callRoutine(each, schema)
+                                checksByRoutine(each, schema)
                                         || each.triggers().stream()
                                                 .anyMatch(SubscribedTable::fires)),
                 schema.replication().isCapturing()
@@ -30,6 +30,12 @@ public record SubscribedTable(
                                 .anyMatch(each ->
                                         !schema.replication().routesOf(each, schema).isEmpty()),
                 Hierarchy.lineage(table, schema).getLast().oid());
+    }
+
+    private static boolean checksByRoutine(TableDescriptor table, Schema schema) {
+        return table.checks().stream()
+                .flatMap(check -> Uses.of(check.expressionSql(), schema).stream())
+                .anyMatch(use -> schema.routine(use.object()) != null);
     }
 
     private static boolean fires(TriggerDescriptor trigger) {

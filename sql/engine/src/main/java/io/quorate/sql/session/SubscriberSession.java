@@ -240,7 +240,7 @@ public final class SubscriberSession implements AutoCloseable {
         sql.changeSchema(
                 "initial copy of relation " + target.oid(),
                 false,
-                ddl -> renewIfEmpty(target, ddl.changes()));
+                ddl -> renewIfEmpty(target, columns, ddl.changes()));
         RowStatement insert =
                 RowStatement.of(schema -> {
                     TableDescriptor table = target.in(schema);
@@ -268,9 +268,10 @@ public final class SubscriberSession implements AutoCloseable {
     }
 
     /// The first look spares a table with rows the lock. Only the second, without writers, decides.
-    private static void renewIfEmpty(SubscribedTable target, SchemaTransaction changes) {
+    private static void renewIfEmpty(
+            SubscribedTable target, List<ColumnDescriptor> columns, SchemaTransaction changes) {
         TableDescriptor table = target.in(changes.known());
-        if (SchemaTransaction.isLoadable(table, changes.known(), true)
+        if (SchemaTransaction.isLoadable(table.withoutDefaultsOf(columns), changes.known(), true)
                 && table.indexes().stream().allMatch(IndexDescriptor::isValid)
                 && isEmpty(table, changes)) {
             changes.takeOver(List.of(table));
@@ -321,7 +322,8 @@ public final class SubscriberSession implements AutoCloseable {
         as(triggerRole, work);
     }
 
-    private void runDeferred() {
+    /// Runs the deferred checks and triggers now.
+    public void runDeferred() {
         as(triggerRole, () -> runner.runDeferred(true));
     }
 

@@ -52,8 +52,8 @@ final class Applier {
         private long bytes;
         private int transactions;
 
-        /// Set where deferred triggers must fire, or the locks of a TRUNCATE should end.
-        private boolean isComplete;
+        /// A TRUNCATE blocks other writers, so its batch takes no further transaction.
+        private boolean truncates;
     }
 
     Applier(
@@ -97,7 +97,7 @@ final class Applier {
                 SubscribedTable target = targetOf(row.table());
                 if (target != null) {
                     open().bytes += row.bytes();
-                    open().isComplete |= target.runsCode();
+
                     pending.add(row, target);
                 }
             }
@@ -109,6 +109,7 @@ final class Applier {
             }
             case StreamEvent.Commit commit -> {
                 lsn = 0;
+                pending.endTransaction();
                 advance(commit.end(), commit.micros());
             }
             case StreamEvent.Idle idle -> {
@@ -132,7 +133,7 @@ final class Applier {
         if (!tables.isEmpty()) {
             pending.flush();
             session.truncate(tables, truncate.restartsIdentity());
-            open().isComplete = true;
+            open().truncates = true;
         }
     }
 
@@ -170,7 +171,7 @@ final class Applier {
         Batch open = open();
         position = Math.max(position, end);
         sourceMicros = micros;
-        if (open.isComplete
+        if (open.truncates
                 || open.bytes >= BATCH_BYTES_MAX
                 || policy.isBatchFull()
                 || env.clock().nanos() - open.startNanos >= BATCH_NANOS_MAX) {

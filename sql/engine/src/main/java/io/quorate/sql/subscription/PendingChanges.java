@@ -22,6 +22,7 @@ final class PendingChanges {
     private final Map<Long, Group> groups = new LinkedHashMap<>();
 
     private @Nullable Group lastCaptured;
+    private boolean hasRunCode;
     private long bytes;
     private long missingRows;
 
@@ -49,8 +50,18 @@ final class PendingChanges {
         group.changes().add(row.change());
         lastCaptured = target.isCaptured() ? group : lastCaptured;
         bytes += row.bytes();
+        hasRunCode |= target.runsCode();
         if (target.runsCode() || bytes >= BYTES_MAX) {
             flush();
+        }
+    }
+
+    /// At the end of a transaction of the publisher, fires the triggers that it has deferred.
+    void endTransaction() {
+        if (hasRunCode) {
+            flush();
+            session.runDeferred();
+            hasRunCode = false;
         }
     }
 

@@ -17,7 +17,7 @@ final class RetryPolicy {
     private static final List<String> TRANSIENT = List.of("08", "40", "53100", "55P03", "57", "72");
 
     private int failures;
-private int transientFailures;
+    private int transientFailures;
     private long narrowedUntil;
     private int narrowedTo;
     private boolean locks;
@@ -52,8 +52,8 @@ private int transientFailures;
     void committed() {
         transactions = 0;
         failures = 0;
-transientFailures = 0;
-}
+        transientFailures = 0;
+    }
 
     /// Returns whether to report the error.
     boolean failed(QuorateException error) {
@@ -61,8 +61,8 @@ transientFailures = 0;
         if (isTransient(error)) {
             locks |= transactions > 0 && error.code().sqlState().startsWith("40");
             return ++transientFailures >= QUIET_FAILURES;
-}
-transientFailures = 0;
+        }
+        transientFailures = 0;
         if (transactions > 0) {
             narrowedUntil = lastLsn;
             narrowedTo = Math.ceilDiv(transactions, SPLIT);

@@ -2,6 +2,8 @@ package io.quorate.sql.compare;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +24,9 @@ public final class PostgresServer implements AutoCloseable {
 
     private final Path folder;
     private final int major;
+
+    /// 0 until [#listen].
+    private int port;
 
     private PostgresServer(Path folder, int major) {
         this.major = major;
@@ -71,22 +76,40 @@ public final class PostgresServer implements AutoCloseable {
                 "--lc-collate=C",
                 "--lc-ctype=C.UTF-8",
                 "-N");
+        server.control("start");
+        return Optional.of(server);
+    }
+
+    /// Restarts the server as after a crash, and returns the port on which it then also takes TCP connections on loopback.
+    public int listen() throws IOException, InterruptedException {
+        if (port == 0) {
+            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                port = free.getLocalPort();
+            }
+        }
+        control("restart");
+        return port;
+    }
+
+    private void control(String action) throws IOException, InterruptedException {
         String options =
-                "-c listen_addresses='' -c fsync=off -c timezone=UTC -c jit=off -c wal_level=logical -c statement_timeout="
+                (port == 0 ? "-c listen_addresses=''" : "-c listen_addresses=127.0.0.1 -p " + port)
+                        + " -c fsync=off -c timezone=UTC -c jit=off -c wal_level=logical -c statement_timeout="
                         + TIMEOUT
                         + " -c unix_socket_directories="
                         + folder;
-        server.run(
+        run(
                 "pg_ctl",
                 "-D",
-                data,
+                data(),
                 "-w",
+                "-m",
+                "immediate",
                 "-l",
                 folder.resolve("log").toString(),
                 "-o",
                 options,
-                "start");
-        return Optional.of(server);
+                action);
     }
 
     /// The path of one of PostgreSQL's programs, such as `pg_dump`.
@@ -111,12 +134,16 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     public PostgresConnection connect() throws IOException {
-        return new PostgresConnection(folder.resolve(".s.PGSQL.5432"));
+        return new PostgresConnection(folder.resolve(socketName()));
     }
 
     public PostgresConnection connect(String database) throws IOException {
         return new PostgresConnection(
-                UnixDomainSocketAddress.of(folder.resolve(".s.PGSQL.5432")), database);
+                UnixDomainSocketAddress.of(folder.resolve(socketName())), database);
+    }
+
+    private String socketName() {
+        return ".s.PGSQL." + (port == 0 ? 5432 : port);
     }
 
     private String data() {

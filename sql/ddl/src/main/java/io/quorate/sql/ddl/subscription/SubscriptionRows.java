@@ -122,7 +122,7 @@ public record SubscriptionRows(InternalTransaction transaction, long oid) {
 
     void delete() {
         transaction.lockNewest(key());
-transaction.delete(key());
+        transaction.delete(key());
         setTables(Set.of(), false);
     }
 

@@ -118,7 +118,7 @@ final class CopyIn implements CopyInSink {
         insert = new RepeatedInsert(plan, session.transactions().deferred());
         values = new Object[columns.size()];
         context = begin(statement, values);
-        load = mayLoad(session.transactions(), table) ? newLoad() : null;
+        load = mayLoad(session.transactions(), table.withoutDefaultsOf(columns)) ? newLoad() : null;
         job =
                 jobs.load(
                         () ->

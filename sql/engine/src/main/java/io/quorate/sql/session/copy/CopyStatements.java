@@ -122,7 +122,7 @@ public final class CopyStatements {
             TableDescriptor table, List<ColumnDescriptor> columns, RowStatement insert) {
         StatementContext parent = runner.beginUtility();
         StatementContext context =
-                session.transactions().active().allowsLoadInto(table)
+                session.transactions().active().allowsLoadInto(table.withoutDefaultsOf(columns))
                         ? runner.child(parent, session.schema())
                         : runner.admitChild(parent, insert, false);
         return new CopyIn(

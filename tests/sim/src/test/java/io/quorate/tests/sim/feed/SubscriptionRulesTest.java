@@ -80,6 +80,12 @@ class SubscriptionRulesTest {
                     CREATE CONSTRAINT TRIGGER d AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION note(); \
                     ALTER TABLE t ENABLE REPLICA TRIGGER b, ENABLE ALWAYS TRIGGER d, ENABLE REPLICA TRIGGER s, ENABLE REPLICA TRIGGER a\
                     """);
+            FeedWorkload.script(
+                    target,
+                    """
+                    CREATE FUNCTION who() RETURNS name IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN current_user;END'; \
+                    CREATE DOMAIN brief AS text CHECK (length(VALUE) < 9); ALTER TABLE t ALTER v TYPE brief, ADD CHECK (who() = 'ann')\
+                    """);
             target.execute(SUBSCRIBE);
             awaitApplied(source, target);
             FeedWorkload.script(
@@ -88,6 +94,10 @@ class SubscriptionRulesTest {
             awaitApplied(source, target);
             assertThat(text(target, "SELECT string_agg(what, ' ' ORDER BY n) FROM seen"))
                     .isEqualTo("bIann dIann bIann bUann dIann aDann sTann");
+
+            FeedWorkload.script(
+                    source, "INSERT INTO t VALUES (1); UPDATE t SET v = 'far too long'");
+            await(target, "SELECT error_message ~ 'domain.*brief'" + STATUS);
         });
     }
 
