@@ -16,7 +16,7 @@ class NewerStatementsTest {
             session.run("SET transaction_timeout = 500");
             session.run(pause);
             session.run("BEGIN; " + pause + "; COMMIT AND CHAIN; " + pause + "; ROLLBACK");
-            session.run("DO $$ BEGIN PERFORM pg_sleep(0.3); COMMIT; PERFORM pg_sleep(0.3); END $$");
+            session.run("DO 'BEGIN PERFORM pg_sleep(0.3);COMMIT;PERFORM pg_sleep(0.3);END'");
             assertThat(session.ask("SELECT 1 / 0")).contains("22012");
             database.world().runFor(Duration.ofSeconds(1));
             session.run("BEGIN");
