@@ -40,7 +40,7 @@ class NewerDumpsTest {
                     "postgres",
                     "-c",
                     "CREATE ROLE dump_owner; CREATE ROLE dump_reader; CREATE ROLE dump_auditor BYPASSRLS");
-            postgres.run("createdb", SHOP);
+            String locale = major == 17 ? " TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US'" : ""; postgres.psql("postgres", "-c", "CREATE DATABASE " + SHOP + locale);
             postgres.psql(SHOP, "-f", DumpTest.OBJECTS, "-f", NEWER);
             String original = postgres.psql(SHOP, "-f", CONTENTS);
             assertThat(original).contains("u30@example.com", "text_pattern_ops");
@@ -78,7 +78,7 @@ class NewerDumpsTest {
             assertThat(quorate.run("pg_dumpall", "--globals-only"))
                     .contains("GRANT dump_made TO dump_admin");
             assertThat(quorate.run("pg_dump", statistics, "--file=" + file, SHOP)).isEmpty();
-            postgres.run("createdb", "back");
+            postgres.psql("postgres", "-c", "CREATE DATABASE back" + locale);
             postgres.psql("back", "-f", file);
             assertThat(postgres.psql("back", "-f", CONTENTS)).isEqualTo(original);
 
