@@ -273,9 +273,6 @@ CREATE TABLE venue (
 CREATE INDEX ON venue USING gist (path sales.gist_ltree_ops (siglen = 16), others);
 CREATE INDEX ON venue USING gist (floor, open, net inet_ops);
 INSERT INTO venue VALUES ('eu.fr', '{a.b,""}', '!a|b@{1,}.*', 'a & !(b | c*)', 1, '[2020-01-01 00:00+00,)', '10.0.0.0/8');
-CREATE INDEX ON place USING gist (path sales.gist_ltree_ops (siglen = 16), others);
-CREATE INDEX ON place USING gist (floor, open, net inet_ops);
-INSERT INTO place VALUES ('eu.fr', '{a.b,""}', '!a|b@{1,}.*', 'a & !(b | c*)', 1, '[2020-01-01 00:00+00,)', '10.0.0.0/8');
 CREATE FUNCTION has_digits(int, text) RETURNS bool IMMUTABLE LANGUAGE sql AS 'SELECT $1::text LIKE $2';
 CREATE FUNCTION lacks_digits(int, text) RETURNS bool IMMUTABLE LANGUAGE sql AS 'SELECT $1::text NOT LIKE $2';
 CREATE OPERATOR ~~ (leftarg = int, rightarg = text, function = has_digits, negator = !~~, restrict = likesel, join = likejoinsel);

@@ -40,7 +40,9 @@ class NewerDumpsTest {
                     "postgres",
                     "-c",
                     "CREATE ROLE dump_owner; CREATE ROLE dump_reader; CREATE ROLE dump_auditor BYPASSRLS");
-            String locale = major == 17 ? " TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US'" : ""; postgres.psql("postgres", "-c", "CREATE DATABASE " + SHOP + locale);
+            String locale =
+                    major == 17 ? " TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US'" : "";
+            postgres.psql("postgres", "-c", "CREATE DATABASE " + SHOP + locale);
             postgres.psql(SHOP, "-f", DumpTest.OBJECTS, "-f", NEWER);
             String original = postgres.psql(SHOP, "-f", CONTENTS);
             assertThat(original).contains("u30@example.com", "text_pattern_ops");
