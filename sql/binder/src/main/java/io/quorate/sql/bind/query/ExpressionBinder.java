@@ -8,6 +8,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollationBinder;
+import io.quorate.sql.bind.resolve.CursorRows;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.resolve.TypeBinder;
@@ -178,7 +179,7 @@ public final class ExpressionBinder {
                             ErrorCode.SYNTAX_ERROR,
                             "DEFAULT is not allowed in this context",
                             value.position());
-            case Expression.CurrentOf current -> CursorRows.condition(current, this);
+            case Expression.CurrentOf current -> CursorRows.condition(current, scope, binding);
             case Expression.UnaryOperator unary ->
                     operators.prefix(unary.operator(), bind(unary.operand()), unary.position());
             case Expression.BinaryOperator binary -> binary(binary);

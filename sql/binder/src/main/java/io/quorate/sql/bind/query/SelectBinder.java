@@ -13,6 +13,7 @@ import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollatedSets;
 import io.quorate.sql.bind.resolve.CollatedSort;
 import io.quorate.sql.bind.resolve.ComparedLocales;
+import io.quorate.sql.bind.resolve.CursorRows;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.GroupingElements;
 import io.quorate.sql.bind.resolve.Sorting;
@@ -113,12 +114,11 @@ final class SelectBinder {
         if (unlockable != null) {
             locks.refuseWith(unlockable, rel);
         } else if (binding.tracksRowsOf(query)) {
-            block =
-                    new Block(
-                            CursorRows.outputs(outputs, query, scope),
-                            having,
-                            block.sortKeys(),
-                            block.distinctOn());
+            List<Output> all = new ArrayList<>(outputs);
+            for (Scope.Column ctid : CursorRows.columns(query, scope)) {
+                all.add(new Output(ctid.expr(), CursorRows.describe(ctid), query.position()));
+            }
+            block = new Block(all, having, block.sortKeys(), block.distinctOn());
         }
         if (grouped) {
             Grouping grouping = new Grouping(binding, scope, groupBy, groupLocales);

@@ -5,7 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.Binder;
-import io.quorate.sql.bind.query.CursorRows;
+import io.quorate.sql.bind.resolve.CursorRows;
 import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.parse.ast.Query;

@@ -211,12 +211,13 @@ final class Features {
                 "block",
                 read + "UPDATE " + table + " SET {set}" + unchanged,
                 read + "DELETE FROM " + table + unchanged);
-        g.rule(
-                "write",
-                "UPDATE " + table + " SET n = n WHERE " + row,
-                "DO 'DECLARE c CURSOR FOR SELECT n FROM %1$s WHERE %2$s FOR UPDATE;BEGIN FOR x IN c LOOP UPDATE %1$s SET n = x.n + 1 WHERE CURRENT OF c;END LOOP;END'"
-                        .formatted(table, row));
+        g.rule("write", "UPDATE " + table + " SET n = n WHERE " + row);
+        // PostgreSQL refuses CURRENT OF if the cursor has pruned a partition.
         if (g.partitioned.isEmpty()) {
+            g.rule(
+                    "write",
+                    "DO 'DECLARE c CURSOR FOR SELECT n FROM %1$s WHERE %2$s FOR UPDATE;BEGIN FOR x IN c LOOP UPDATE %1$s SET n = x.n + 1 WHERE CURRENT OF c;END LOOP;END'"
+                            .formatted(table, row));
             String cursor =
                     "DECLARE d CURSOR FOR SELECT id, n FROM %s WHERE %s FOR {strength}; FETCH 1 FROM d; "
                             .formatted(table, row);

@@ -1,4 +1,4 @@
-package io.quorate.sql.bind.query;
+package io.quorate.sql.bind.resolve;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -7,8 +7,6 @@ import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
-import io.quorate.sql.bind.resolve.Coercer;
-import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Scope;
@@ -19,8 +17,8 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.type.SqlType;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds both ends of WHERE CURRENT OF. A cursor's query returns the `ctid` of each updatable table after its own columns, and
@@ -46,31 +44,22 @@ public final class CursorRows {
         }
     }
 
-    /// The outputs of a tracked query that is not grouped.
-    static List<Selection.Output> outputs(List<Selection.Output> own, Query query, Scope scope) {
-        List<Selection.Output> all = new ArrayList<>(own);
-        for (Scope.Table table : scope.tables()) {
-            Scope.Column ctid = ctidOf(table);
-            if (ctid != null && (query.locking().isEmpty() || table.keySlot() >= 0)) {
-                all.add(
-                        new Selection.Output(
-                                ctid.expr(),
-                                new OutputColumn(
-                                        COLUMN_NAME,
-                                        SqlType.TID,
-                                        ctid.tableOid(),
-                                        ctid.number(),
-                                        DeclaredType.PLAIN),
-                                query.position()));
-            }
-        }
-        return all;
+    /// The further columns of a tracked query that is not grouped.
+    public static List<Scope.Column> columns(Query query, Scope scope) {
+        return scope.tables().stream()
+                .filter(table -> query.locking().isEmpty() || table.keySlot() >= 0)
+                .flatMap(table -> Stream.ofNullable(ctidOf(table)))
+                .toList();
+    }
+
+    public static OutputColumn describe(Scope.Column ctid) {
+        return new OutputColumn(
+                COLUMN_NAME, SqlType.TID, ctid.tableOid(), ctid.number(), DeclaredType.PLAIN);
     }
 
     /// The condition, for a change of the first table in scope.
-    static Expr condition(Expression.CurrentOf current, ExpressionBinder expressions) {
-        Binding binding = expressions.binding();
-        Scope.Column ctid = ctidOf(expressions.scope().tables().getFirst());
+    public static Expr condition(Expression.CurrentOf current, Scope scope, Binding binding) {
+        Scope.Column ctid = ctidOf(scope.tables().getFirst());
         if (ctid == null) {
             throw Errors.error(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
