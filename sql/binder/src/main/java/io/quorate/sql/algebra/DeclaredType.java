@@ -138,6 +138,7 @@ public record DeclaredType(
             return fields;
         }
         Relation relation = schema.relation(type.oid());
+        relation = relation != null ? relation : schema.systemView(type.oid());
         Map<String, RelationColumn> columns = new HashMap<>();
         if (relation != null) {
             relation.columns().forEach(column -> columns.put(column.name(), column));
@@ -157,7 +158,7 @@ public record DeclaredType(
                             : ofDomain(ofField, schema);
             all.add(
                     OutputColumn.computed(field.name(), field.type())
-                            .withDeclared(column == null ? ofAttribute : of(column)));
+                            .withDeclared(column == null ? ofAttribute : of(column, schema)));
         }
         return all;
     }

@@ -3,6 +3,7 @@ package io.quorate.sql.catalog;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,15 @@ public final class InformationDomains {
             @Nullable String defaultSql,
             CheckDescriptor... checks) {
         return new DomainType(
-                oid, oid - 1, SCHEMA, name, base, false, defaultSql, List.of(checks), 0, null);
+                oid,
+                oid - 1,
+                SCHEMA,
+                name,
+                base,
+                false,
+                defaultSql,
+                List.of(checks),
+                0,
+                Collation.appliesTo(base) ? Collation.C : null);
     }
 }

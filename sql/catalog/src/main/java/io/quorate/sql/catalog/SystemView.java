@@ -3,6 +3,7 @@ package io.quorate.sql.catalog;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.part.SequencePosition;
+import io.quorate.sql.catalog.statistics.ClusterActivity;
 import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;

@@ -2,11 +2,11 @@ package io.quorate.sql.session;
 
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.api.Client;
-import io.quorate.sql.catalog.ClusterActivity;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.part.DatabaseLocale;
+import io.quorate.sql.catalog.statistics.ClusterActivity;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.plan.explain.CallerMeter;

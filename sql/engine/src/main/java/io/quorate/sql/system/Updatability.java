@@ -1,7 +1,7 @@
 package io.quorate.sql.system;
 
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.system.pgcatalog.Definitions;
@@ -35,7 +35,7 @@ record Updatability(Definitions definitions, long relation, boolean countsTrigge
     private boolean takes(Event event, IntPredicate columns) {
         return switch (definitions.names().schema().relation(relation)) {
             case TableDescriptor table -> table.query() == null;
-            case TablePart _ -> true;
+
             case ViewDescriptor view -> {
                 List<Boolean> assignable =
                         definitions.assignableColumns(view, countsTriggers ? event : null);
@@ -45,7 +45,8 @@ record Updatability(Definitions definitions, long relation, boolean countsTrigge
                                         .filter(columns)
                                         .anyMatch(assignable::get));
             }
-            case null, default -> false;
+            case Relation other -> other.isSharedPartition();
+            case null -> false;
         };
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.access.RoleDirectory;
-import io.quorate.sql.catalog.ClusterActivity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SystemView;
@@ -12,6 +11,7 @@ import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.part.SequencePosition;
+import io.quorate.sql.catalog.statistics.ClusterActivity;
 import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.type.ObjectNames;

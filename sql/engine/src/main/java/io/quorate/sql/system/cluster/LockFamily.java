@@ -2,8 +2,8 @@ package io.quorate.sql.system.cluster;
 
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
-import io.quorate.sql.catalog.ClusterActivity;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.catalog.statistics.ClusterActivity;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;

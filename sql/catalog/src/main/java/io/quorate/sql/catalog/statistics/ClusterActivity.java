@@ -1,4 +1,4 @@
-package io.quorate.sql.catalog;
+package io.quorate.sql.catalog.statistics;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Parallel;
