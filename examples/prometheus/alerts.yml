@@ -212,4 +212,4 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "An error has stopped a subscription"
-          description: "quorate_internal.subscriptions has the error. Remove its cause, or skip the transaction."
+          description: "The log and the view of subscriptions have the error. Remove its cause, or skip the transaction."

@@ -15,6 +15,7 @@ CREATE TABLE later (k int)
 ----
 -- On the publisher.
 CREATE TABLE reordered (k int PRIMARY KEY, v varchar(9)); INSERT INTO reordered VALUES (1, 'a'), (2, 'b')
+CREATE TABLE login (name text PRIMARY KEY, v int); INSERT INTO login VALUES ('Ada', 1), ('Bob', 1)
 CREATE TABLE low PARTITION OF tree FOR VALUES FROM (0) TO (10)
 INSERT INTO plain (k) SELECT generate_series(1, 2000); INSERT INTO child SELECT k, k, k FROM plain WHERE k < 9; INSERT INTO grandchild SELECT k FROM child
 UPDATE plain SET big = (SELECT string_agg(md5(g::text), '') FROM generate_series(1, 900) g) WHERE k = 1
@@ -22,18 +23,20 @@ INSERT INTO "Key ""less" SELECT a, '{"a":  1}', 0.1::float8 + 0.2, '-1 day 2 hou
 INSERT INTO indexed SELECT E'a\t\\', g, g FROM generate_series(1, 9) g
 INSERT INTO bag VALUES (1, 1), (1, 1), (1, 2), (NULL, 3); INSERT INTO heir VALUES (1, 1)
 INSERT INTO filtered SELECT g, 'v', 'h' FROM generate_series(1, 9) g; INSERT INTO tree SELECT generate_series(1, 20), 'v'; INSERT INTO later VALUES (1)
-CREATE PUBLICATION p FOR TABLE plain, child, grandchild, "Key ""less", indexed, bag, reordered, tree, filtered (k, v) WHERE (k > 7) WITH (publish_via_partition_root)
+CREATE PUBLICATION p FOR TABLE plain, child, grandchild, "Key ""less", indexed, bag, login, reordered, tree, filtered (k, v) WHERE (k > 7) WITH (publish_via_partition_root)
 CREATE PUBLICATION "it's" FOR TABLE rest, filtered (k, v) WHERE (k IN (6, 7))
 CREATE PUBLICATION later FOR TABLE later
 ----
 -- On the subscriber.
 CREATE TABLE reordered (own serial, v text, k bigint PRIMARY KEY)
+CREATE COLLATION anycase (provider = icu, locale = 'und-u-ks-level2', deterministic = false); CREATE TABLE login (name text COLLATE anycase PRIMARY KEY, v int)
 CREATE TABLE middle PARTITION OF tree FOR VALUES FROM (5) TO (15)
 ----
 -- The changes.
 UPDATE plain SET n = n + 1
 UPDATE plain SET k = -k WHERE k > 1990; DELETE FROM plain WHERE k = 3
 INSERT INTO plain (k) SELECT generate_series(10000, 22000); UPDATE plain SET n = 7 WHERE k % 100 = 0
+UPDATE login SET v = 2; UPDATE login SET name = upper(name)
 UPDATE child SET place = 9 - place
 UPDATE "Key ""less" SET f = 'NaN' WHERE a::text = '1.00'; DELETE FROM "Key ""less" WHERE a IS NULL
 UPDATE indexed SET v = 0; UPDATE indexed SET a = 'b' WHERE b > 4; DELETE FROM indexed WHERE b % 2 = 0
@@ -53,3 +56,4 @@ SELECT tableoid::regclass, * FROM bag
 SELECT k, v FROM filtered WHERE k > 5
 SELECT k, v FROM reordered
 TABLE tree
+TABLE login
