@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.bind.scope.Binding;
@@ -86,12 +87,35 @@ public final class CollatedSort {
 
     /// The input itself if there are no keys.
     public Rel sorted() {
-        Rel rows = input;
-        if (addsColumns()) {
-            List<Expr> columns = new ArrayList<>(BoundRel.references(input));
-            columns.addAll(added);
-            rows = new Rel.Project(input, columns);
-        }
+        Rel rows =
+                addsColumns()
+                        ? withKeys(
+                                input instanceof Rel.Project list
+                                        ? list
+                                        : new Rel.Project(input, BoundRel.references(input)))
+                        : input;
         return keys.isEmpty() ? rows : new Rel.Sort(rows, keys);
+    }
+
+    /// Adds the keys to the select list, which must stay directly under the sort for the planner to postpone its volatile
+    /// and costly outputs. Such a value that is sorted by is computed once, below the list.
+    private Rel withKeys(Rel.Project list) {
+        List<Expr> columns = new ArrayList<>(list.expressions());
+        List<Expr> below = new ArrayList<>(BoundRel.references(list.input()));
+        int inputWidth = below.size();
+        for (Expr key : added) {
+            int slot = Exprs.slots(key).nextSetBit(0);
+            Expr value = columns.get(slot);
+            if (Exprs.isVolatile(value)
+                    || Exprs.containsSubquery(value)
+                    || Exprs.callsRoutine(value)) {
+                columns.set(slot, new Expr.ColumnRef(below.size(), value.type()));
+                below.add(value);
+            }
+            columns.add(Exprs.replaceColumns(key, columns));
+        }
+        return new Rel.Project(
+                below.size() == inputWidth ? list.input() : new Rel.Project(list.input(), below),
+                columns);
     }
 }

@@ -2,6 +2,8 @@ package io.quorate.sql.compare.queries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.Session;
 import io.quorate.sql.compare.Answer;
 import io.quorate.sql.compare.Comparison;
 import io.quorate.sql.compare.Judge;
@@ -9,13 +11,15 @@ import io.quorate.sql.compare.PostgresServer;
 import io.quorate.sql.compare.QuorateSource;
 import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.sql.script.Statements;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /// Generated queries and expressions, answered by PostgreSQL too. Each query is also planned with one rule
-/// switched off. Even seeds analyze the tables.
+/// switched off. Even seeds analyze the tables. `-Dquorate.locale=en-US` gives the database an ICU locale.
 class QueryTest {
     private static final long SEED = Long.getLong("quorate.seed", 1);
     private static final int QUERIES =
@@ -32,7 +36,7 @@ class QueryTest {
         Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
         LoneNode node = new LoneNode();
         try (PostgresServer server = found.get();
-                Answer.Source postgres = server.connect();
+                Answer.Source postgres = connect(server, node);
                 Answer.Source quorate = new QuorateSource(node.engine())) {
             Comparison expressions = new Comparison(postgres, quorate);
             for (int i = 0; i < EXPRESSIONS && !expressions.isFull(); i++) {
@@ -54,5 +58,23 @@ class QueryTest {
             rotation.close();
             assertThat(expressions.finish() + queries.finish() + withoutRule.finish()).isEmpty();
         }
+    }
+
+    /// With a locale, both sides get a new database first.
+    private static Answer.Source connect(PostgresServer server, LoneNode node) throws IOException {
+        String locale = System.getProperty("quorate.locale");
+        if (locale == null) {
+            return server.connect();
+        }
+        String create =
+                "CREATE DATABASE quorate TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE '%s'"
+                        .formatted(locale);
+        try (Answer.Source postgres = server.connect();
+                Session session = node.engine().open(QuorateSql.SUPERUSER, "postgres", Map.of())) {
+            assertThat(postgres.ask(create)).isInstanceOf(Answer.Rows.class);
+            Statements.run(session, "DROP DATABASE quorate");
+            Statements.run(session, create);
+        }
+        return server.connect(QuorateSql.DATABASE);
     }
 }

@@ -177,6 +177,10 @@ ANALYZE t
                                 .as(rest)
                                 .contains(index)
                                 .doesNotContain("Sort"));
+        Statements.run(session, "CREATE INDEX bodies ON t (body)");
+        assertThat(answer("EXPLAIN SELECT body, count(*) FROM t GROUP BY 1 ORDER BY 1 LIMIT 3"))
+                .contains("bodies")
+                .doesNotContain("Sort");
         assertThat(answer("SELECT k FROM t WHERE body ILIKE '%οδος İzmİr%'")).isEqualTo("k\nz");
     }
 

@@ -53,7 +53,7 @@ record DistinctRows(RelNode node, List<Integer> slots, @Nullable List<Order> inp
         }
         Requirement grouped =
                 (required.isOrdered() ? required : new Requirement(inputOrder, required.fraction()))
-                        .groupedBy(keys(node, slots));
+                        .withAdjacent(keys(node, slots));
         return grouped == null ? null : List.of(grouped);
     }
 

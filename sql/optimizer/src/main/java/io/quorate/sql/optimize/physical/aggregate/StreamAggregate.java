@@ -29,7 +29,7 @@ public record StreamAggregate(RelNode node, Rel.Aggregate aggregate) implements 
             return null;
         }
         Requirement grouped =
-                required.mapKeys(key -> Exprs.replaceColumns(key, groups)).groupedBy(groups);
+                required.mapKeys(key -> Exprs.replaceColumns(key, groups)).withAdjacent(groups);
         return grouped == null ? null : List.of(grouped);
     }
 

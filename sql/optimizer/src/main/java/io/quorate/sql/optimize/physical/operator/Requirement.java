@@ -1,10 +1,12 @@
 package io.quorate.sql.optimize.physical.operator;
 
 import io.quorate.sql.algebra.AggregateCall.Order;
+import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.SortKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -71,6 +73,19 @@ public record Requirement(List<Order> order, double fraction) {
         List<Order> extended = new ArrayList<>(order);
         missing.forEach(key -> extended.add(new Order(key, descending, descending)));
         return new Requirement(extended, fraction);
+    }
+
+    /// As [#groupedBy], for an operator that only tests neighbours for equality: a string may be in any deterministic
+    /// collation's order.
+    public @Nullable Requirement withAdjacent(List<Expr> keys) {
+        List<Expr> sorted = new ArrayList<>(keys);
+        for (Order each : order) {
+            if (!keys.contains(each.key())) {
+                Collections.replaceAll(sorted, CollatedExprs.withoutKey(each.key()), each.key());
+            }
+        }
+        Requirement plain = groupedBy(keys);
+        return plain != null ? plain : groupedBy(sorted);
     }
 
     public Requirement mapKeys(UnaryOperator<Expr> mapping) {
