@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import io.quorate.common.env.Turns;
 import io.quorate.server.cli.admin.DecommissionCommand;
 import io.quorate.server.cli.admin.DrainCommand;
+import io.quorate.server.cli.admin.MigrateCommand;
 import io.quorate.server.cli.admin.StatusCommand;
 import io.quorate.server.cli.backup.BackupCommand;
 import io.quorate.server.cli.backup.RestoreCommand;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Command;
             BackupCommand.class,
             RestoreCommand.class,
             RecoverCommand.class,
+            MigrateCommand.class,
             DemoCommand.class,
             LabCommand.class,
             SltCommand.class,

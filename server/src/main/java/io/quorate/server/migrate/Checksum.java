@@ -1,0 +1,44 @@
+package io.quorate.server.migrate;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/// A checksum of lines that does not depend on their order: the sum of 128 bits of each line's SHA-256. Unlike with XOR,
+/// two equal lines do not cancel out.
+final class Checksum {
+    private final MessageDigest line;
+    private long rows;
+    private long high;
+    private long low;
+
+    record Total(long rows, String hash) {}
+
+    Checksum() {
+        try {
+            line = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException absent) {
+            throw new IllegalStateException(absent);
+        }
+    }
+
+    /// Takes the next bytes, which may begin and end anywhere in a line.
+    void add(byte[] bytes) {
+        int start = 0;
+        for (int i = 0; i < bytes.length; i++) {
+            if (bytes[i] == '\n') {
+                line.update(bytes, start, i - start);
+                ByteBuffer hash = ByteBuffer.wrap(line.digest());
+                high += hash.getLong();
+                low += hash.getLong();
+                rows++;
+                start = i + 1;
+            }
+        }
+        line.update(bytes, start, bytes.length - start);
+    }
+
+    Total total() {
+        return new Total(rows, "%016x%016x".formatted(high, low));
+    }
+}

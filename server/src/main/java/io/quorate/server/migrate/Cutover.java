@@ -1,0 +1,203 @@
+package io.quorate.server.migrate;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Copies what the stream does not carry, and compares the tables. It takes no lock that would stop a writer of the source;
+/// it fails if it sees one.
+final class Cutover {
+    /// A busy session of PostgreSQL reports its counters once a second, and an asynchronous commit is flushed sooner.
+    private static final Duration OBSERVATION = Duration.ofSeconds(2);
+
+    private static final String WRITABLE =
+            SourceTable.RELATIONS
+                    + """
+                    , writable AS (SELECT oid, name FROM relation WHERE relkind = 'r'
+                        UNION ALL SELECT oid, relname FROM pg_class WHERE oid IN ('pg_largeobject'::regclass, 'pg_largeobject_metadata'::regclass))
+                    """;
+
+    private static final String COUNTERS =
+            WRITABLE
+                    + "SELECT name, n_tup_ins, n_tup_upd, n_tup_del, pg_relation_filenode(oid) FROM writable JOIN pg_stat_all_tables ON relid = oid";
+
+    private static final String OPEN_WRITES =
+            WRITABLE
+                    + """
+                    SELECT name FROM writable w JOIN pg_locks l ON l.relation = w.oid JOIN pg_database d ON d.oid = l.database
+                    WHERE datname = current_database() AND mode = 'RowExclusiveLock'
+                        AND (pid IS NULL OR pid IN (SELECT pid FROM pg_stat_activity WHERE backend_xid IS NOT NULL AND usesysid IS NOT NULL))
+                    """;
+
+    private final SqlClient source;
+    private final SqlClient target;
+    private final boolean skipsRefused;
+    private final Consumer<String> out;
+
+    Cutover(SqlClient source, SqlClient target, boolean skipsRefused, Consumer<String> out) {
+        this.source = source;
+        this.target = target;
+        this.skipsRefused = skipsRefused;
+        this.out = out;
+    }
+
+    /// Returns only if both sides are equal.
+    void run(Replication replication, Dump schema) throws SQLException, InterruptedException {
+        List<List<String>> sequences = sequences();
+        Set<List<String>> before = new HashSet<>(sequences);
+        before.addAll(source.rows(COUNTERS));
+        Thread.sleep(OBSERVATION);
+        requireUnwritten(before);
+        replication.catchUp();
+        for (List<String> sequence : sequences) {
+            if (isMoved(sequence.getFirst())) {
+                target.rows("SELECT setval(?::regclass, ?::int8, ?::boolean)", sequence.toArray());
+            }
+        }
+        out.accept("Sequences are set");
+        LargeObjectCopy.run(source, target, out);
+        List<String> different = compareTables(replication.completeTables());
+        if (different.isEmpty()) {
+            refreshViews(schema);
+        }
+        requireUnwritten(before);
+        if (!different.isEmpty()) {
+            throw new IllegalStateException(
+                    "these tables differ: "
+                            + String.join(", ", different)
+                            + "\nThe subscription still runs. Correct their rows and repeat this command, or abandon the migration.");
+        }
+    }
+
+    /// The arguments of `setval` for each sequence.
+    private List<List<String>> sequences() throws SQLException {
+        List<List<String>> sequences = new ArrayList<>();
+        for (String name :
+                source.column(
+                        SourceTable.RELATIONS + "SELECT name FROM relation WHERE relkind = 'S'")) {
+            sequences.addAll(
+                    source.rows("SELECT ?, last_value, is_called::text FROM " + name, name));
+        }
+        return sequences;
+    }
+
+    private void requireUnwritten(Set<List<String>> before) throws SQLException {
+        Set<String> written = new TreeSet<>(source.column(OPEN_WRITES));
+        Stream.concat(source.rows(COUNTERS).stream(), sequences().stream())
+                .filter(row -> !before.contains(row))
+                .forEach(row -> written.add(row.getFirst()));
+        if (!written.isEmpty()) {
+            throw new IllegalStateException(
+                    "the source is still written: "
+                            + String.join(", ", written)
+                            + "\nStop the application, and repeat this command.");
+        }
+    }
+
+    private boolean isMoved(String relation) throws SQLException {
+        if (target.hasRelation(relation)) {
+            return true;
+        }
+        if (!skipsRefused) {
+            throw new IllegalStateException(
+                    relation
+                            + " is missing in the target; create it, or leave it behind with --skip-refused");
+        }
+        out.accept(relation + " is missing in the target, and is NOT moved");
+        return false;
+    }
+
+    /// Returns the tables that differ. One that is not streamed completely is first copied again.
+    private List<String> compareTables(Set<String> complete)
+            throws SQLException, InterruptedException {
+        List<SourceTable> tables = SourceTable.all(source);
+        List<String> different = new ArrayList<>();
+        for (int i = 0; i < tables.size(); i++) {
+            SourceTable table = tables.get(i);
+            if (!isMoved(table.name())) {
+                continue;
+            }
+            FutureTask<Checksum.Total> reading =
+                    new FutureTask<>(() -> table.checksum(source, table.columns()));
+            Thread.startVirtualThread(reading);
+            Checksum.Total actual = table.checksum(target, table.columns());
+            Checksum.Total expected = await(reading);
+            if (!actual.equals(expected) && !complete.contains(table.name())) {
+                replaceRows(table);
+                actual = table.checksum(target, table.columns());
+            }
+            String verdict = "is equal, %,d rows".formatted(actual.rows());
+            if (!actual.equals(expected)) {
+                different.add(table.name());
+                verdict =
+                        "DIFFERS, %,d rows in the source and %,d in the target"
+                                .formatted(expected.rows(), actual.rows());
+            }
+            out.accept(
+                    "Table %d of %d: %s %s".formatted(i + 1, tables.size(), table.name(), verdict));
+        }
+        return different;
+    }
+
+    private static Checksum.Total await(FutureTask<Checksum.Total> reading)
+            throws SQLException, InterruptedException {
+        try {
+            return reading.get();
+        } catch (ExecutionException failure) {
+            if (failure.getCause() instanceof SQLException cause) {
+                throw cause;
+            }
+            throw new IllegalStateException(failure);
+        }
+    }
+
+    /// TRUNCATE makes the copy a bulk load, but refuses a table that a foreign key refers to.
+    private void replaceRows(SourceTable table) throws SQLException {
+        out.accept("Copying " + table.name());
+        boolean isReferenced =
+                target.exists(
+                        "SELECT 1 FROM pg_constraint WHERE confrelid IN (SELECT ?::regclass UNION SELECT pg_partition_ancestors(?::regclass))",
+                        table.name(),
+                        table.name());
+        target.execute("BEGIN; SET LOCAL session_replication_role = replica");
+        target.execute((isReferenced ? "DELETE FROM ONLY " : "TRUNCATE ONLY ") + table.name());
+        table.copy(source, target, "ALL");
+        target.execute("COMMIT");
+    }
+
+    /// The dump has the views in the order of their dependencies. Their queries run under the database's settings.
+    private void refreshViews(Dump schema) throws SQLException {
+        Pattern creation =
+                Pattern.compile("CREATE MATERIALIZED VIEW (%1$s\\.%1$s)".formatted(Dump.NAME));
+        for (String statement : schema.statements()) {
+            Matcher view = creation.matcher(statement);
+            if (view.lookingAt()
+                    && source.exists(
+                            "SELECT 1 FROM pg_class WHERE oid = ?::regclass AND relispopulated",
+                            view.group(1))
+                    && isMoved(view.group(1))) {
+                out.accept("Refreshing " + view.group(1));
+                target.execute("BEGIN");
+                // The driver replaces the default time zone with its own.
+                target.rows(
+                        """
+                        SELECT set_config('TimeZone', split_part(setting, '=', 2), true)
+                        FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting
+                        WHERE setrole = 0 AND datname = current_database() AND setting ILIKE 'TimeZone=%'
+                        """);
+                target.execute("SET LOCAL search_path TO DEFAULT; SET LOCAL row_security = on");
+                target.execute("REFRESH MATERIALIZED VIEW " + view.group(1) + "; COMMIT");
+            }
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.quorate.server.migrate;
+
+import java.sql.SQLException;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// What stands in the way of a migration or changes with it. Objects with the same message are listed under it.
+final class Findings {
+    enum Kind {
+        /// The migration cannot run.
+        BLOCKER,
+        /// Quorate refuses an object; the migration can run without it.
+        REFUSED,
+        /// Something works differently, or is not moved.
+        NOTE
+    }
+
+    private final Map<Kind, Map<String, Set<String>>> found = new EnumMap<>(Kind.class);
+
+    void add(Kind kind, String message, String object) {
+        found.computeIfAbsent(kind, _ -> new LinkedHashMap<>())
+                .computeIfAbsent(message, _ -> new LinkedHashSet<>())
+                .add(object);
+    }
+
+    /// Records a failure, or throws it if it says nothing about the object.
+    void add(Kind kind, SQLException failure, String object) throws SQLException {
+        String sqlState = failure.getSQLState();
+        if (sqlState == null || SqlClient.isTransient(sqlState) || sqlState.matches("5[378]...")) {
+            throw failure;
+        }
+        add(kind, SqlClient.messageOf(failure) + " (" + sqlState + ")", object);
+    }
+
+    /// Runs a statement, records its notices or its error, and tells whether it succeeded.
+    ///
+    /// @param dumped the statement with the names that the source has
+    boolean attempt(SqlClient client, String statement, String dumped) throws SQLException {
+        try {
+            client.execute(statement)
+                    .forEach(notice -> add(Kind.NOTE, notice, Dump.summary(dumped)));
+            return true;
+        } catch (SQLException failure) {
+            add(Kind.REFUSED, failure, Dump.summary(dumped));
+            return false;
+        }
+    }
+
+    int count(Kind kind) {
+        return found.getOrDefault(kind, Map.of()).values().stream().mapToInt(Set::size).sum();
+    }
+
+    boolean allowMigration(boolean skipsRefused) {
+        return count(Kind.BLOCKER) == 0 && (skipsRefused || count(Kind.REFUSED) == 0);
+    }
+
+    void print(Consumer<String> out) {
+        found.forEach((kind, messages) ->
+                messages.forEach((message, objects) -> {
+                    out.accept(kind + ": " + message);
+                    objects.forEach(object -> out.accept("    " + object));
+                }));
+        out.accept(
+                "Blockers: %d, refused: %d, notes: %d"
+                        .formatted(count(Kind.BLOCKER), count(Kind.REFUSED), count(Kind.NOTE)));
+    }
+}

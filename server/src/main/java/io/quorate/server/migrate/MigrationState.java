@@ -1,0 +1,55 @@
+package io.quorate.server.migrate;
+
+import java.security.SecureRandom;
+import java.sql.SQLException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The record of a migration, kept as a setting of the target database.
+///
+/// @param name of the subscription, its slot and its main publication; random, so that two migrations share nothing
+/// @param schemaDigest of the dump that was loaded
+/// @param isVerified whether all tables were equal. From then on the application may write here, and no step changes data
+record MigrationState(String name, String schemaDigest, boolean isVerified) {
+    private static final String SETTING = "quorate_migrate.state";
+    private static final Pattern STORED =
+            Pattern.compile(
+                    Pattern.quote(SETTING) + "=(quorate_[0-9a-f]+) ([0-9a-f]+) (started|verified)");
+
+    static MigrationState of(Dump schema) {
+        return new MigrationState(
+                "quorate_%016x".formatted(new SecureRandom().nextLong()), schema.digest(), false);
+    }
+
+    /// Null unless a migration created the database.
+    static @Nullable MigrationState read(SqlClient target, String database) throws SQLException {
+        return target
+                .column(
+                        "SELECT unnest(setconfig) FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase WHERE setrole = 0 AND datname = ?",
+                        database)
+                .stream()
+                .map(STORED::matcher)
+                .filter(Matcher::matches)
+                .map(parts ->
+                        new MigrationState(
+                                parts.group(1), parts.group(2), parts.group(3).equals("verified")))
+                .findAny()
+                .orElse(null);
+    }
+
+    MigrationState verified() {
+        return new MigrationState(name, schemaDigest, true);
+    }
+
+    void write(SqlClient target, String database) throws SQLException {
+        target.execute(
+                "ALTER DATABASE %s SET %s = '%s %s %s'"
+                        .formatted(
+                                SqlClient.identifier(database),
+                                SETTING,
+                                name,
+                                schemaDigest,
+                                isVerified ? "verified" : "started"));
+    }
+}

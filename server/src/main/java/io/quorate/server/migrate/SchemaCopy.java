@@ -1,0 +1,111 @@
+package io.quorate.server.migrate;
+
+import io.quorate.server.migrate.Findings.Kind;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Replays the source's roles and schema, in the scratch cluster of a check as in the target.
+final class SchemaCopy {
+    /// The start of a statement that changes a role or makes it a member.
+    private static final Pattern ON_ROLE =
+            Pattern.compile(
+                    "(?:(?:CREATE|ALTER|COMMENT ON) ROLE|GRANT %1$s TO) (?<role>%1$s)"
+                            .formatted(Dump.NAME));
+
+    private static final Pattern WITH_PASSWORD =
+            Pattern.compile(
+                    "(ALTER ROLE %s)( WITH [A-Z0-9 -]+)( PASSWORD '[^']*')(.*)"
+                            .formatted(Dump.NAME));
+    private static final String KEPT_ROLE =
+            "the role exists in the target, and keeps its password, attributes, settings and memberships";
+    private static final int STATEMENTS_PER_REPORT = 500;
+
+    private final Target target;
+    private final Findings findings;
+    private final Consumer<String> out;
+
+    SchemaCopy(Target target, Findings findings, Consumer<String> out) {
+        this.target = target;
+        this.findings = findings;
+        this.out = out;
+    }
+
+    /// Creates the missing roles, in one transaction: a role that exists is complete, and is never altered.
+    void roles(Dump roles, boolean skipsRefused) throws SQLException {
+        try (SqlClient client = target.connect()) {
+            Set<String> existing = Set.copyOf(client.column("SELECT rolname FROM pg_roles"));
+            client.execute("BEGIN");
+            for (String statement :
+                    roles.statements().stream().flatMap(SchemaCopy::withPasswordApart).toList()) {
+                Matcher subject = ON_ROLE.matcher(statement);
+                if (subject.lookingAt()
+                        && existing.contains(Dump.unquoted(subject.group("role")))) {
+                    findings.add(Kind.NOTE, KEPT_ROLE, subject.group("role"));
+                } else {
+                    client.execute("SAVEPOINT attempt");
+                    client.execute(
+                            findings.attempt(client, statement, statement)
+                                    ? "RELEASE attempt"
+                                    : "ROLLBACK TO attempt; RELEASE attempt");
+                }
+            }
+            client.execute(
+                    skipsRefused || findings.count(Kind.REFUSED) == 0 ? "COMMIT" : "ROLLBACK");
+        }
+    }
+
+    /// A refused password must not cost a role its attributes.
+    private static Stream<String> withPasswordApart(String statement) {
+        Matcher parts = WITH_PASSWORD.matcher(statement);
+        return parts.matches()
+                ? Stream.of(parts.replaceFirst("$1$2$4"), parts.replaceFirst("$1$3"))
+                : Stream.of(statement);
+    }
+
+    /// Creates the dumped database under the given name, in UTF-8.
+    void database(Dump schema, String name) throws SQLException {
+        List<String> statements =
+                schema.statements().stream()
+                        .dropWhile(each -> !each.startsWith("CREATE DATABASE "))
+                        .filter(each -> !each.startsWith("SET client_min_messages "))
+                        .toList();
+        try (SqlClient client = target.connect()) {
+            String creation =
+                    renamed(statements.getFirst(), name)
+                            .replaceFirst(" ENCODING = '\\w+'", " ENCODING = 'UTF8'");
+            if (!findings.attempt(client, creation, statements.getFirst())) {
+                client.execute(
+                        "CREATE DATABASE " + SqlClient.identifier(name) + " TEMPLATE template0");
+            }
+        }
+        try (SqlClient client = target.connect(name)) {
+            String user = client.value("SELECT session_user");
+            for (int i = 1; i < statements.size(); i++) {
+                Matcher setting = Dump.ON_DATABASE.matcher(statements.get(i));
+                String role = setting.lookingAt() ? setting.group("role") : null;
+                if (role != null && Dump.unquoted(role).equals(user)) {
+                    findings.add(Kind.NOTE, KEPT_ROLE, role);
+                } else {
+                    findings.attempt(client, renamed(statements.get(i), name), statements.get(i));
+                }
+                if (i % STATEMENTS_PER_REPORT == 0) {
+                    out.accept("Schema: %d of %d statements".formatted(i, statements.size()));
+                }
+            }
+        }
+    }
+
+    private static String renamed(String statement, String database) {
+        Matcher subject = Dump.ON_DATABASE.matcher(statement);
+        return subject.lookingAt()
+                ? statement.substring(0, subject.start("name"))
+                        + SqlClient.identifier(database)
+                        + statement.substring(subject.end())
+                : statement;
+    }
+}

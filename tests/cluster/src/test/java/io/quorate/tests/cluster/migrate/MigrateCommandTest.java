@@ -1,0 +1,231 @@
+package io.quorate.tests.cluster.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.server.cli.QuorateCommand;
+import io.quorate.tests.cluster.Sql;
+import io.quorate.tests.cluster.Subprocess;
+import io.quorate.tools.bank.cluster.NodeProcesses;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What the steps report, copy and refuse, with one node as the target.
+@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+final class MigrateCommandTest {
+    private static final String DATABASE = "it's \"a\"; shop=?";
+    private static final String QUOTED = '"' + DATABASE.replace("\"", "\"\"") + '"';
+    private static final String LEFT_IN_SOURCE =
+            "SELECT 1 FROM pg_replication_slots UNION ALL SELECT 2 FROM pg_publication";
+
+    private static final String SHOP =
+            """
+            CREATE ROLE quorate NOLOGIN PASSWORD 'hush-hush';
+            CREATE ROLE "o'""wner";
+            CREATE ROLE clerk LOGIN PASSWORD 'hush-hush' CONNECTION LIMIT 9 IN ROLE "o'""wner";
+            ALTER DATABASE %1$s SET TimeZone = 'Europe/Paris';
+            ALTER ROLE clerk IN DATABASE %1$s SET app.limit_of = 7;
+            ALTER ROLE quorate IN DATABASE %1$s SET default_transaction_read_only = on;
+            CREATE EXTENSION ltree;
+            CREATE TABLE item (id serial PRIMARY KEY, name text, price numeric DEFAULT 1.50, weight float8 DEFAULT 0.1,
+                added timestamptz DEFAULT now(), lasts interval DEFAULT '-1 day 2:00', facts jsonb DEFAULT '{"b": 1, "aa": [2]}',
+                picture bytea DEFAULT '\\x000a', path ltree DEFAULT 'a-b.c', twice int GENERATED ALWAYS AS (2 * id) STORED);
+            CREATE INDEX ON item USING gist (path);
+            ALTER TABLE item OWNER TO "o'""wner";
+            INSERT INTO item (name) VALUES ('Bob'), ('ada'), (E'É\\n\\t'), (NULL);
+            CREATE TABLE "l'o""g; ?{x}" ("a ""?" int GENERATED ALWAYS AS IDENTITY, n int);
+            CREATE TABLE code (n int UNIQUE);
+            CREATE TABLE coded (n int PRIMARY KEY REFERENCES code (n) ON DELETE CASCADE);
+            CREATE TABLE derived (n int, m int GENERATED ALWAYS AS (n + 1) STORED);
+            ALTER TABLE derived REPLICA IDENTITY FULL;
+            CREATE UNLOGGED TABLE cache AS SELECT 1 AS n;
+            CREATE TABLE bare ();
+            CREATE TABLE heir (n int PRIMARY KEY) INHERITS (bare);
+            CREATE TABLE sale (n int PRIMARY KEY) PARTITION BY LIST (n);
+            CREATE TABLE sale_1 PARTITION OF sale FOR VALUES IN (1);
+            CREATE TABLE sale_other PARTITION OF sale DEFAULT;
+            INSERT INTO "l'o""g; ?{x}" (n) VALUES (1); INSERT INTO code VALUES (1), (2); INSERT INTO coded VALUES (1);
+            INSERT INTO derived VALUES (1); INSERT INTO bare DEFAULT VALUES; INSERT INTO heir VALUES (1); INSERT INTO sale VALUES (1);
+            CREATE MATERIALIZED VIEW z AS SELECT count(*) AS n, extract(hour FROM to_timestamp(0)) AS h FROM item;
+            CREATE MATERIALIZED VIEW a AS TABLE z;
+            SELECT lo_from_bytea(4000000000, repeat('abc', 2000000)::bytea), lo_create(77);
+            ALTER LARGE OBJECT 77 OWNER TO "o'""wner";
+            COMMENT ON LARGE OBJECT 77 IS 'it''s';
+            GRANT SELECT ON LARGE OBJECT 4000000000 TO clerk;
+            CREATE TABLE shape (p point);
+            CREATE FUNCTION items() RETURNS int8 BEGIN ATOMIC SELECT 1; SELECT count(*) FROM item; END
+            """
+                    .formatted(QUOTED);
+
+    private SourceServer source;
+    private NodeProcesses nodes;
+    private String from;
+
+    @AfterEach
+    void stop() throws IOException {
+        if (nodes != null) {
+            nodes.close();
+        }
+        if (source != null) {
+            source.close();
+        }
+    }
+
+    @BeforeEach
+    void start(@TempDir Path postgres, @TempDir Path data) throws IOException {
+        source = new SourceServer(postgres);
+        nodes = new NodeProcesses(QuorateCommand.class.getName(), 1, data, null);
+        from = source.url(DATABASE);
+    }
+
+    @Test
+    void movesAllObjectsAndFinishesOnlyWhenEqual() throws IOException, SQLException {
+        Sql.execute(
+                source.url("postgres"),
+                "CREATE DATABASE "
+                        + QUOTED
+                        + " TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US'");
+        Sql.execute(from, SHOP);
+        String to =
+                nodes.urls()
+                        .getFirst()
+                        .replace("/quorate?", "/" + SourceServer.encoded(DATABASE) + "?");
+        assertThat(migrate(1, "finish")).contains("run `quorate migrate start` first");
+        assertThat(migrate(0, "start", "--skip-refused"))
+                .contains("REFUSED", "public.shape", "refused: 2,");
+        Sql.execute(
+                from,
+                """
+                UPDATE "l'o""g; ?{x}" SET n = 2; UPDATE derived SET n = 2; UPDATE sale SET n = 2;
+                DELETE FROM code WHERE n = 2; INSERT INTO code VALUES (2); INSERT INTO item (name) VALUES ('zoe')
+                """);
+        migrate(0, "start");
+        assertThat(migrate(1, "finish")).contains("public.shape is missing in the target");
+
+        Sql.execute(from, "DROP TABLE shape; CREATE TABLE late AS SELECT 1 AS n");
+        assertThat(migrate(1, "finish")).contains("schema has changed");
+        Sql.execute(to, "CREATE TABLE late (n int); UPDATE item SET price = 1.5 WHERE id = 1");
+        assertThat(migrate(1, "finish", "--accept-schema-change"))
+                .contains("these tables differ: public.item\n");
+        Sql.execute(to, "UPDATE item SET price = 1.50");
+        try (Connection writer = DriverManager.getConnection(from);
+                Statement statement = writer.createStatement()) {
+            statement.execute("BEGIN; DELETE FROM cache");
+            assertThat(migrate(1, "finish", "--accept-schema-change"))
+                    .contains("still written: public.cache");
+        }
+        Sql.execute(from, "ALTER DATABASE " + QUOTED + " SET default_transaction_read_only = on");
+        assertThat(migrate(0, "finish", "--accept-schema-change"))
+                .contains("Finished")
+                .doesNotContain("WARNING");
+        assertThat(Sql.longs(from, LEFT_IN_SOURCE)).isEmpty();
+
+        String clerk = to.replace("user=quorate", "user=clerk&password=hush-hush");
+        assertThat(Sql.longs(clerk, "SELECT id FROM item ORDER BY name"))
+                .containsExactly(2L, 1L, 3L, 5L, 4L);
+        assertThat(
+                        Sql.longs(
+                                clerk,
+                                """
+                                VALUES (current_setting('app.limit_of')::int), (items()), (length(lo_get(77))),
+                                    (length(obj_description(77, 'pg_largeobject'))), ((lo_get(4000000000) = repeat('abc', 2000000)::bytea)::int)
+                                """))
+                .containsExactly(7L, 5L, 0L, 4L, 1L);
+        assertThatThrownBy(() -> Sql.execute(clerk, "SELECT lo_put(4000000000, 0, 'x')"))
+                .hasMessageContaining("permission denied");
+        assertThatThrownBy(() -> Sql.execute(clerk.replace("hush-hush", "wrong"), "SELECT"))
+                .hasMessageContaining("password");
+        assertThat(Sql.longs(to, "SELECT unnest(ARRAY[n, h]) FROM a")).containsExactly(5L, 1L);
+
+        // Repeated steps leave the application's new data alone.
+        assertThat(Sql.longs(clerk, "INSERT INTO item DEFAULT VALUES RETURNING id"))
+                .containsExactly(6L);
+        migrate(0, "start");
+        migrate(0, "finish");
+        assertThat(Sql.longs(clerk, "INSERT INTO item DEFAULT VALUES RETURNING id"))
+                .containsExactly(7L);
+    }
+
+    @Test
+    void reportsAllObstaclesAndChangesNothing() throws IOException, SQLException {
+        Sql.execute(
+                source.url("postgres"),
+                "CREATE DATABASE " + QUOTED + " TEMPLATE template0 ENCODING LATIN1 LOCALE 'C'");
+        Sql.execute(
+                from,
+                """
+                SET password_encryption = md5; CREATE ROLE old LOGIN PASSWORD 'hush-hush'; RESET password_encryption;
+                CREATE ROLE reader LOGIN PASSWORD $$%s$$;
+                ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader;
+                CREATE TABLE wide AS SELECT repeat('x', CASE n WHEN 500 THEN 17000000 END) FROM generate_series(1, 500) n;
+                CREATE TABLE forever AS SELECT 'infinity'::interval;
+                CREATE UNLOGGED TABLE cache (n int);
+                CREATE TABLE ranked (n int UNIQUE DEFERRABLE);
+                UPDATE pg_class SET reltuples = 9e6 WHERE relname = 'ranked';
+                CREATE TABLE unindexed (n int); ALTER TABLE unindexed REPLICA IDENTITY FULL;
+                CREATE RULE r AS ON INSERT TO wide DO NOTHING;
+                ALTER TABLE wide ENABLE ROW LEVEL SECURITY;
+                CREATE FUNCTION area() RETURNS float8 LANGUAGE sql AS 'SELECT area(circle(point(0, 0), 1))';
+                CREATE FOREIGN DATA WRAPPER w; CREATE SERVER s FOREIGN DATA WRAPPER w;
+                CREATE USER MAPPING FOR old SERVER s OPTIONS (password 'hush-hush')
+                """
+                        .formatted(SourceServer.PASSWORD));
+        Sql.execute(from, "ALTER SYSTEM SET wal_level = replica");
+        Sql.execute(from, "ALTER SYSTEM SET max_replication_slots = 1");
+        source.crashAndRestart();
+
+        assertThat(migrate(1, "start", "--skip-refused"))
+                .contains(
+                        "wal_level = replica",
+                        "max_replication_slots = 1",
+                        "larger than 16 MiB",
+                        "\"infinity\"",
+                        "CREATE RULE r",
+                        "public.area()",
+                        "USER MAPPING",
+                        "LATIN1",
+                        "unlogged",
+                        "only inserts",
+                        "one transaction",
+                        "scans the table",
+                        "TimeZone = Asia/Tokyo",
+                        "ALTER ROLE old PASSWORD");
+        assertThat(
+                        Subprocess.run(
+                                1,
+                                source.migrate(
+                                        "reader", DATABASE, nodes, "check", "--as=postgres")))
+                .contains(
+                        "needs REPLICATION",
+                        "member of the owner",
+                        "BYPASSRLS",
+                        "cannot read passwords",
+                        "exists in the target",
+                        "CREATE RULE r");
+        assertThat(Sql.longs(from, LEFT_IN_SOURCE)).isEmpty();
+        assertThat(
+                        Sql.longs(
+                                nodes.urls().getFirst(),
+                                "VALUES ((SELECT count(*) FROM pg_database)), ((SELECT count(*) FROM pg_roles WHERE rolname !~ '^pg_'))"))
+                .containsExactly(4L, 1L);
+    }
+
+    private String migrate(int status, String... arguments) throws IOException {
+        String output =
+                Subprocess.run(status, source.migrate("postgres", DATABASE, nodes, arguments));
+        System.out.println(output);
+        assertThat(output)
+                .doesNotContain("hush-hush", "SCRAM-SHA-256$")
+                .doesNotContainPattern("md5\\p{XDigit}{32}");
+        return output;
+    }
+}
