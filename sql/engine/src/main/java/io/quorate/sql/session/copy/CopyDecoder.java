@@ -224,7 +224,7 @@ public final class CopyDecoder implements CopyReader {
             } else if (text.equals("\\.")) {
                 ended = true;
             } else {
-                row(fields.split(text));
+                row(columns.isEmpty() && text.isEmpty() ? List.of() : fields.split(text));
                 storedByteOrderMark |= marked;
             }
         } catch (QuorateException error) {

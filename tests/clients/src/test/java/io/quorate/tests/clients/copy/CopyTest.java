@@ -55,6 +55,15 @@ class CopyTest {
         }
     }
 
+    @Test
+    void aRowWithoutColumnsIsAnEmptyLine() throws SQLException, IOException {
+        try (Connection connection = cluster.connect()) {
+            Rows.execute(connection, "CREATE TABLE copy_bare ()");
+            copies(connection).copyIn("COPY copy_bare FROM STDIN", new StringReader("\n\n"));
+            assertThat(copiedOut(connection, "COPY copy_bare TO STDOUT")).isEqualTo("\n\n");
+        }
+    }
+
     /// The keys are looked at when all rows are there.
     @Test
     void aDuplicateIsToldInsteadOfTheNumberOfRows() throws SQLException, IOException {
