@@ -8,7 +8,7 @@ import io.quorate.pgwire.message.FrontendMessage;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session;
-import io.quorate.sql.internal.FunctionCallSession;
+import io.quorate.sql.internal.call.FunctionCallSession;
 
 /// Answers the FunctionCall message, by which drivers read and write large objects.
 final class FunctionCalls {

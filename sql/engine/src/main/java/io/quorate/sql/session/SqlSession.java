@@ -14,7 +14,7 @@ import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.function.resolve.Functions;
-import io.quorate.sql.internal.FunctionCallSession;
+import io.quorate.sql.internal.call.FunctionCallSession;
 import io.quorate.sql.internal.LockingSession;
 import io.quorate.sql.internal.notice.NoticeSender;
 import io.quorate.sql.internal.pipeline.Pipeline;

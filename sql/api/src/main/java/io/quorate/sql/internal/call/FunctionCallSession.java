@@ -1,4 +1,4 @@
-package io.quorate.sql.internal;
+package io.quorate.sql.internal.call;
 
 import io.quorate.sql.api.Prepared;
 
