@@ -180,6 +180,8 @@ final class ClusterVersionTest {
                                 "CREATE PROCEDURE p(w[]) LANGUAGE sql AS ''",
                                 "CREATE PROCEDURE p(pg_class) LANGUAGE sql AS ''",
                                 "ALTER TABLE t SET (colocate = off)",
+                                "SELECT lo_create(0)",
+                                "BEGIN; CREATE TABLE u (k int PRIMARY KEY REFERENCES u); ALTER TABLE u DISABLE TRIGGER ALL",
                                 "UPDATE t SET v = 1 WHERE xmin <> '0'",
                                 "CREATE TABLE u () WITH (colocation_group = a)",
                                 "CREATE EXTENSION ltree",
