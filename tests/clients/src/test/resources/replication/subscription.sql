@@ -25,9 +25,11 @@ INSERT INTO bag VALUES (1, 1), (1, 1), (1, 2), (NULL, 3); INSERT INTO heir VALUE
 INSERT INTO filtered SELECT g, 'v', 'h' FROM generate_series(1, 9) g; INSERT INTO tree SELECT generate_series(1, 20), 'v'; INSERT INTO later VALUES (1)
 CREATE PUBLICATION p FOR TABLE plain, child, grandchild, "Key ""less", indexed, bag, login, reordered, tree, filtered (k, v) WHERE (k > 7) WITH (publish_via_partition_root)
 CREATE PUBLICATION "it's" FOR TABLE rest, filtered (k, v) WHERE (k IN (6, 7))
-CREATE PUBLICATION later FOR TABLE later
+CREATE PUBLICATION later FOR TABLE later; ALTER TABLE later ADD g int GENERATED ALWAYS AS (k + 1) STORED
+DO 'BEGIN ALTER PUBLICATION later SET (publish_generated_columns = stored); EXCEPTION WHEN syntax_error THEN ALTER TABLE later ALTER g DROP EXPRESSION; END'
 ----
 -- On the subscriber.
+ALTER TABLE later ADD g int
 CREATE TABLE reordered (own serial, v text, k bigint PRIMARY KEY)
 CREATE COLLATION anycase (provider = icu, locale = 'und-u-ks-level2', deterministic = false); CREATE TABLE login (name text COLLATE anycase PRIMARY KEY, v int)
 CREATE TABLE middle PARTITION OF tree FOR VALUES FROM (5) TO (15)

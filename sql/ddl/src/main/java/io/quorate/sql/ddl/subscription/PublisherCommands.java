@@ -79,7 +79,7 @@ public record PublisherCommands(Publisher publisher) {
         return byTable.values().stream().map(PublisherCommands::tableOf).toList();
     }
 
-    /// Before version 18 `attnames` may list generated columns, which are not sent. A partition is left out if another publication
+    /// `attnames` may have generated columns that are not sent, unlike `attrs`. A partition is left out if another publication
     /// sends its rows as those of an ancestor.
     private static String tablesQuery(String publications) {
         return """
@@ -88,12 +88,15 @@ public record PublisherCommands(Publisher publisher) {
             JOIN pg_namespace n ON n.nspname = t.schemaname
             JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = t.tablename
             WHERE t.pubname IN (%s)),
+        listed AS MATERIALIZED (
+            SELECT p.pubname, g.relid, unnest(string_to_array(g.attrs::text, ' '))::int2
+            FROM pg_publication p, pg_get_publication_tables(p.pubname::text) g),
         covered AS MATERIALIZED (
             SELECT p.oid FROM published p, pg_partition_ancestors(p.oid) a (relid), published r
             WHERE p.relispartition AND r.oid = a.relid::oid AND r.oid <> p.oid)
         SELECT p.schemaname, p.tablename, p.relkind, p.pubname, p.rowfilter, a.attname FROM published p
         LEFT JOIN pg_attribute a ON a.attrelid = p.oid AND a.attname = ANY (p.attnames)
-            AND (a.attgenerated = '' OR current_setting('server_version_num')::int >= 180000)
+            AND (a.attgenerated = '' OR (p.pubname, p.oid, a.attnum) IN (SELECT * FROM listed))
         WHERE p.oid NOT IN (SELECT oid FROM covered)
         ORDER BY p.relpages DESC, p.oid, a.attnum\
         """
