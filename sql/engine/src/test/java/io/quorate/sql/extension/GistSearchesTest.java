@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,13 +31,27 @@ final class GistSearchesTest {
         quorate.close();
     }
 
+    @Test
+    void integerRanges() {
+        ranges(
+                "int8",
+                "int8",
+                "-9223372036854775808 -4611686018427387905 -17 -1 0 1 3 4 15 16 17 64 1000 9223372036854775806");
+    }
+
     @ParameterizedTest
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     @CsvSource({
-        "int8, int8, -9223372036854775808 -4611686018427387905 -17 -1 0 1 3 4 15 16 17 64 1000 9223372036854775806",
         "num, numeric, -Infinity -1e400 -2.5 -1e-400 0 0.00 1 1.000000000000000000001 1.5 7 1e400 Infinity NaN",
+        "float, float8, -Infinity -1 -0 0 0.5 1e300 NaN",
+        "word, text, A a ab abcdefghi abcdefghj é",
+        "span, interval, -1day 0 23h 1day 24h 1year",
         "date, date, -infinity 1999-12-31 2000-01-01 2000-01-02 2000-01-17 2030-01-01 infinity"
     })
     void ranges(String prefix, String subtype, String ascending) {
+        if (rows("SELECT FROM pg_type WHERE typname = '" + prefix + "range'").isEmpty()) {
+            rows("CREATE TYPE %srange AS RANGE (subtype = %s)".formatted(prefix, subtype));
+        }
         String[] values = ascending.split(" ", -1);
         Supplier<String> range =
                 () -> {
