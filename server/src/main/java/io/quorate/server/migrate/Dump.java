@@ -24,6 +24,12 @@ record Dump(List<String> statements) {
                     "(?:--|\\\\)[^\n]*+|'[^']*+'|\"[^\"]*+\"|(\\$(?:[A-Za-z_]\\w*+)?\\$).*?\\1|BEGIN ATOMIC|\\w[\\w$]*+|\\S",
                     Pattern.DOTALL);
 
+    private static final Pattern UNVALIDATED_CHECK =
+            Pattern.compile(
+                    "ALTER (?:TABLE(?: ONLY)?|(DOMAIN)) (%1$s\\.%1$s)\\s+ADD CONSTRAINT (%1$s) (?:CHECK|NOT NULL) .* NOT VALID"
+                            .formatted(NAME),
+                    Pattern.DOTALL);
+
     private static final int SUMMARY_CHARACTERS_MAX = 120;
 
     static Dump parse(String script) {
@@ -53,6 +59,25 @@ record Dump(List<String> statements) {
                     "the dump ends inside " + summary(script.substring(start)));
         }
         return new Dump(List.copyOf(statements));
+    }
+
+    /// The statements that must follow the rows: NOT VALID checks, which old rows may violate, and their comments.
+    List<String> afterRows() {
+        List<String> late = new ArrayList<>();
+        for (String statement : statements) {
+            Matcher check = UNVALIDATED_CHECK.matcher(statement);
+            if (check.matches()) {
+                String comment =
+                        "COMMENT ON CONSTRAINT %s ON %s%s IS "
+                                .formatted(
+                                        check.group(3),
+                                        check.group(1) == null ? "" : "DOMAIN ",
+                                        check.group(2));
+                late.add(statement);
+                statements.stream().filter(each -> each.startsWith(comment)).forEach(late::add);
+            }
+        }
+        return late;
     }
 
     /// Leaves out the settings and privileges of the database, which operators change to stop its writers.

@@ -1,5 +1,6 @@
 package io.quorate.server.migrate;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.server.migrate.Findings.Kind;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -112,7 +113,10 @@ public final class Migration {
                         throw new IllegalStateException(
                                 "the source's schema changed during the comparison");
                     }
+                    to.execute("BEGIN");
+                    addUnvalidatedChecks(schema, to);
                     state.verified().write(to, target.database());
+                    to.execute("COMMIT");
                 }
                 replication.drop();
             }
@@ -130,6 +134,25 @@ public final class Migration {
                                             + " is still connected to the source. Later writes there are not moved."));
             out.accept("Finished. Connect the application to " + target.database() + ".");
         });
+    }
+
+    private void addUnvalidatedChecks(Dump schema, SqlClient to) throws SQLException {
+        for (String statement : schema.afterRows()) {
+            to.execute("SAVEPOINT attempt");
+            try {
+                to.execute(statement + "; RELEASE attempt");
+            } catch (SQLException failure) {
+                // The user may have repeated a schema change of the source.
+                boolean exists =
+                        ErrorCode.DUPLICATE_OBJECT.sqlState().equals(failure.getSQLState());
+                if (!(exists || skipsRefused) || SqlClient.isTransient(failure.getSQLState())) {
+                    throw failure;
+                }
+                to.execute("ROLLBACK TO attempt; RELEASE attempt");
+                out.accept(
+                        "Skipped " + Dump.summary(statement) + ": " + SqlClient.messageOf(failure));
+            }
+        }
     }
 
     private void checkTarget(SqlClient cluster, Findings findings) throws SQLException {

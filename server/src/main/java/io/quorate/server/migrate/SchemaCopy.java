@@ -67,11 +67,13 @@ final class SchemaCopy {
                 : Stream.of(statement);
     }
 
-    /// Creates the dumped database under the given name, in UTF-8.
+    /// Creates the dumped database under the given name, in UTF-8, without the statements of [Dump#afterRows].
     void database(Dump schema, String name) throws SQLException {
+        Set<String> late = Set.copyOf(schema.afterRows());
         List<String> statements =
                 schema.statements().stream()
                         .dropWhile(each -> !each.startsWith("CREATE DATABASE "))
+                        .filter(each -> !late.contains(each))
                         .filter(each -> !each.startsWith("SET client_min_messages "))
                         .toList();
         try (SqlClient client = target.connect()) {

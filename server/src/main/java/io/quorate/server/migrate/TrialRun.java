@@ -68,6 +68,9 @@ final class TrialRun {
                         copySample(table, scratch);
                     }
                 }
+                for (String statement : schema.afterRows()) {
+                    findings.attempt(to, statement, statement);
+                }
             }
         } finally {
             try (Stream<Path> files = Files.walk(directory)) {

@@ -32,9 +32,9 @@ final class LiveMigrationTest {
                 NodeProcesses nodes =
                         new NodeProcesses(QuorateCommand.class.getName(), 3, data, null)) {
             Sql.execute(source.url("postgres"), "CREATE DATABASE bank");
-            Subprocess.run(0, source.pgbench("-i", "-s", "5", "--foreign-keys", "bank"));
+            Subprocess.run(0, source.client("pgbench", "-i", "-s", "5", "--foreign-keys", "bank"));
             ProcessBuilder load =
-                    source.pgbench("-n", "-c", "4", "-R", "100", "-T", "3600", "bank");
+                    source.client("pgbench", "-n", "-c", "4", "-R", "100", "-T", "3600", "bank");
             ProcessBuilder start = source.migrate("postgres", "bank", nodes, "start");
             ProcessBuilder finish = source.migrate("postgres", "bank", nodes, "finish");
 

@@ -219,6 +219,39 @@ final class MigrateCommandTest {
                 .containsExactly(4L, 1L);
     }
 
+    @Test
+    void movesTheDatabaseOfTheDumpTests() throws IOException, SQLException {
+        Sql.execute(source.url("postgres"), "CREATE DATABASE " + QUOTED);
+        Sql.execute(
+                from,
+                "CREATE ROLE dump_owner; CREATE ROLE dump_reader; CREATE ROLE dump_auditor BYPASSRLS");
+        Subprocess.run(
+                0,
+                source.client(
+                        "psql",
+                        "-v",
+                        "ON_ERROR_STOP=1",
+                        "-f",
+                        "../clients/src/test/resources/dump/objects.sql",
+                        "postgresql:///" + SourceServer.encoded(DATABASE)));
+        Sql.execute(
+                from,
+                """
+                CREATE DOMAIN tight AS int; CREATE TABLE lax AS SELECT 0::tight AS n, NULL::int AS m;
+                ALTER DOMAIN tight ADD CONSTRAINT "a b" CHECK (VALUE > 0) NOT VALID; ALTER TABLE lax ADD NOT NULL m NOT VALID;
+                COMMENT ON CONSTRAINT recent ON sales.purchase IS 'late'
+                """);
+        migrate(0, "start", "--as=renamed");
+        assertThat(migrate(0, "finish", "--as=renamed")).contains("public.venue is equal");
+        String unvalidated =
+                "SELECT length(concat(conname, obj_description(oid, 'pg_constraint'))) FROM pg_constraint WHERE NOT convalidated ORDER BY 1";
+        assertThat(
+                        Sql.longs(
+                                nodes.urls().getFirst().replace("/quorate?", "/renamed?"),
+                                unvalidated))
+                .isEqualTo(Sql.longs(from, unvalidated));
+    }
+
     private String migrate(int status, String... arguments) throws IOException {
         String output =
                 Subprocess.run(status, source.migrate("postgres", DATABASE, nodes, arguments));

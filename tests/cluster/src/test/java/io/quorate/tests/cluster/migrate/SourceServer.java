@@ -91,10 +91,10 @@ final class SourceServer implements AutoCloseable {
         return builder;
     }
 
-    ProcessBuilder pgbench(String... arguments) {
+    ProcessBuilder client(String program, String... arguments) {
         ProcessBuilder builder =
                 new ProcessBuilder(
-                        PROGRAMS.resolve("pgbench").toString(),
+                        PROGRAMS.resolve(program).toString(),
                         "-h",
                         "127.0.0.1",
                         "-p",
