@@ -11,6 +11,7 @@
 #   leading      three processes, clients on the node that leads most of the workload's regions
 #   scattered    three processes, clients on all nodes, tables and indexes split and scattered by hand
 #
+# The resting system is paused with SIGSTOP, also one at NODE_PORTS or PG_PORTS.
 # Quorate is restarted before each workload that has a rate. Its first minute, seconds 10 to 40, is reported beside
 # the warm rate. `three` and `leading` share their processes and warm-up.
 #

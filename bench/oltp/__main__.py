@@ -6,9 +6,11 @@
 
 import json
 import shutil
+import signal
 import sys
 import time
 from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager
 from functools import partial
 from pathlib import Path
 
@@ -20,8 +22,9 @@ import topologies
 from clients import Sample
 from report import Record, Report
 from scenarios import Figure
-from servers import BASELINE, Failure, System
+from servers import BASELINE, Failure, System, paused
 
+LEAD_IN_SECONDS = 3  # of unmeasured load after a pause, while leases are renewed and standbys reconnect
 WARM_UP_STEP_SECONDS = 8
 WARM_COMPILER_CORES = 0.15
 
@@ -88,24 +91,33 @@ def rounds(workload: str, names: list[str], is_fresh: bool, quorate: System,
     def arranged(topology: str, system: System) -> System:
         return topologies.arrange(topology, system, datasets.OF_WORKLOAD.get(workload)) if system.is_quorate else system
 
+    def alone(system: System) -> AbstractContextManager[None]:
+        return paused([other for other in (*others, quorate) if other is not system])
+
     if workload in SCENARIOS:
         scenario, count = SCENARIOS[workload]
         for n in range(count):
-            yield from ((first, system, scenario(arranged(first, system), n)) for system in (*others, quorate))
+            for system in (*others, quorate):
+                with alone(system):
+                    figures = scenario(arranged(first, system), n)
+                yield first, system, figures
         return
     if is_fresh:
-        yield first, quorate, first_minute(workload, arranged(first, quorate))
+        with alone(quorate):
+            figures = first_minute(workload, arranged(first, quorate))
+        yield first, quorate, figures
     for system in (quorate, *others):
         for topology in names if system.is_quorate else [first]:
-            yield topology, system, [Figure("warm-up s", warm_up(workload, arranged(topology, system)), "not compared")]
+            with alone(system):
+                seconds = warm_up(workload, arranged(topology, system))
+            yield topology, system, [Figure("warm-up s", seconds, "not compared")]
     for _ in range(settings.ROUNDS):
         for system in (*others, quorate):
-            if system.is_quorate:
-                for topology in names:
-                    yield topology, system, figures_of(RATES[workload](arranged(topology, system), settings.SECONDS))
-            else:
-                figures = figures_of(RATES[workload](system, settings.SECONDS))
-                yield from ((topology, system, figures) for topology in names)
+            with alone(system):
+                RATES[workload](system, LEAD_IN_SECONDS)
+                samples = {topology: RATES[workload](arranged(topology, system), settings.SECONDS)
+                           for topology in (names if system.is_quorate else [first])}
+            yield from ((topology, system, figures_of(samples.get(topology, samples[first]))) for topology in names)
 
 
 def first_minute(workload: str, system: System) -> list[Figure]:
@@ -166,6 +178,7 @@ STEPS: dict[str, Callable[..., None]] = {
 }
 
 if __name__ == "__main__":
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that paused servers are resumed
     try:
         STEPS[sys.argv[1]](*sys.argv[2:])
     except Failure as failure:

@@ -3,8 +3,11 @@
 import copy
 import os
 import re
+import signal
 import subprocess
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
 
@@ -101,6 +104,24 @@ class System:
                 if metric in values:
                     sums[key] = sums.get(key, 0) + int(values[metric])
         return sums
+
+
+@contextmanager
+def paused(systems: list[System]) -> Iterator[None]:
+    """Suspends the systems' processes, so that their background work waits for their own next round."""
+    pids = {pid for system in systems for pid in system.pids}
+    try:
+        _signal(pids, signal.SIGSTOP)  # first, so that no child starts later
+        _signal(set(_family_ticks(pids)), signal.SIGSTOP)
+        yield
+    finally:
+        _signal(set(_family_ticks(pids)), signal.SIGCONT)
+
+
+def _signal(pids: set[int], number: signal.Signals) -> None:
+    for pid in pids:
+        with suppress(ProcessLookupError):  # a backend whose client has left
+            os.kill(pid, number)
 
 
 class Usage(NamedTuple):
