@@ -78,6 +78,8 @@ public enum ClusterFeature {
     LEADER_ZONES(4, "a preferred zone"),
     HEALTH_REPORTS(4, "a report on disks and links"),
     SCHEMA_RESTORES(4, "a record of a dropped schema or database"),
+    SEARCH_AND_CYCLE(4, "SEARCH or CYCLE"),
+    JSON_PATH_METHODS(4, "a JSON path with datetime() or keyvalue()"),
     LOGICAL_MESSAGES(4, "pg_logical_emit_message"),
     REPLICATION_STATISTICS(4, "a report on a replication connection"),
     USER_OPERATORS(4, "a user-defined operator, cast or sort operator"),

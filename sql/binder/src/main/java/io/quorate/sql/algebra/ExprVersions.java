@@ -4,6 +4,7 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.collation.UnicodePatterns;
+import io.quorate.sql.json.path.JsonPath;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
 
@@ -22,6 +23,8 @@ public final class ExprVersions {
     public static void addNode(Expr expr, RequiredVersion required) {
         switch (expr) {
             case Expr.DomainValue domain -> addNode(domain.operand(), required);
+            case Expr.Constant constant when constant.value() instanceof JsonPath path ->
+                    required.addIf(path.hasDateTimeOrKeyValue(), ClusterFeature.JSON_PATH_METHODS);
             case Expr.Not not -> addNode(not.children().getFirst(), required);
 
             case Expr.PendingAggregate aggregate -> add(aggregate.call().function(), required);

@@ -33,6 +33,10 @@ public final class DefinitionVersions {
         if (value != null) {
             ExprVersions.addNode(value, required);
         }
+        Expr literal = resolution.literals.get(node);
+        if (literal != null) {
+            ExprVersions.addNode(literal, required);
+        }
         switch (node) {
             case TableExpression.TableFunction function ->
                     required.addIf(
@@ -42,6 +46,8 @@ public final class DefinitionVersions {
                     required.addIf(
                             BoundSql.columnIndex(column.last()) >= 0,
                             ClusterFeature.REPEATED_COLUMN_NAMES);
+            case With.Search _, With.Cycle _ ->
+                    required.addIf(true, ClusterFeature.SEARCH_AND_CYCLE);
             case Query query -> required.addIf(query.withTies(), ClusterFeature.WITH_TIES);
             case DataStatement.Merge merge ->
                     required.addIf(!merge.returning().isEmpty(), ClusterFeature.MERGE_RETURNING);

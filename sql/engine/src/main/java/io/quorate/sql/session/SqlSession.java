@@ -135,7 +135,7 @@ public final class SqlSession
                 new Activity(
                         clock,
                         login.client(),
-                        session.settings(),
+                        session,
                         parts.cancels(),
                         transactionTimeout,
                         transactions.block()::isInRoutine);

@@ -18,6 +18,11 @@ public interface CallContext {
     /// `statement_timestamp()`.
     long statementMicros();
 
+    /// The text of the client's statement.
+    default String currentQuery() {
+        throw TypeErrors.unsupported("current_query() cannot be called here");
+    }
+
     /// `clock_timestamp()`, read anew at each call.
     long clockMicros();
 

@@ -93,6 +93,26 @@ enum DateField {
         return text;
     }
 
+    /// The part of a timestamp that a field belongs to.
+    enum Part {
+        NONE,
+        DATE,
+        TIME,
+        ZONE
+    }
+
+    Part part() {
+        return switch (this) {
+            case FIXED -> Part.NONE;
+            case OFFSET, OFFSET_HOURS, OFFSET_MINUTES, ZONE -> Part.ZONE;
+            case AM, AM_DOTTED, PM, PM_DOTTED, HOUR, HOUR_12, HOUR_24, MINUTE -> Part.TIME;
+            case SECOND, SECOND_OF_DAY, SECOND_OF_DAY_5, MILLISECOND, MICROSECOND -> Part.TIME;
+            case FRACTION_1, FRACTION_2, FRACTION_3, FRACTION_4, FRACTION_5, FRACTION_6 ->
+                    Part.TIME;
+            default -> Part.DATE;
+        };
+    }
+
     boolean isNumber() {
         return kind == Kind.NUMBER;
     }

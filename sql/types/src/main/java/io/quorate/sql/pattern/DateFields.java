@@ -114,21 +114,33 @@ final class DateFields {
     long timestamp(Zone zone) {
         long time = time();
         long local = DateTimes.timestamp(days(), time);
+        long utc =
+                zoneSign == 0
+                        ? DateTimes.toUtc(local, zone)
+                        : DateTimes.checkTimestamp(
+                                local - offsetSeconds() * DateTimes.MICROS_PER_SECOND);
+        return precision == 0 ? utc : DateTimes.roundMicros(utc, precision);
+    }
+
+    ParsedDateTime parsed(ParsedDateTime.Kind kind) {
+        long time = precision == 0 ? time() : DateTimes.roundMicros(time(), precision);
+        if (kind == ParsedDateTime.Kind.DATE || !kind.hasDate()) {
+            return new ParsedDateTime(kind, kind.hasDate() ? days() : 0, time, offsetSeconds());
+        }
+        long local = DateTimes.timestamp(days(), time);
+        return new ParsedDateTime(
+                kind, DateTimes.dayOf(local), DateTimes.microsOfDay(local), offsetSeconds());
+    }
+
+    private int offsetSeconds() {
         int hours = get(Slot.ZONE_HOURS);
         int minutes = get(Slot.ZONE_MINUTES);
-        long utc;
-        if (zoneSign == 0) {
-            utc = DateTimes.toUtc(local, zone);
-        } else if (hours < 0 || hours > ZONE_HOURS_MAX || minutes < 0 || minutes >= 60) {
+        if (hours < 0 || hours > ZONE_HOURS_MAX || minutes < 0 || minutes >= 60) {
             throw new QuorateException(
                     ErrorCode.INVALID_TIME_ZONE_DISPLACEMENT_VALUE,
                     "time zone displacement out of range: \"" + text + "\"");
-        } else {
-            utc =
-                    DateTimes.checkTimestamp(
-                            local - zoneSign * DateReader.microsOf(hours, minutes, 0, 0));
         }
-        return precision == 0 ? utc : DateTimes.roundMicros(utc, precision);
+        return zoneSign * (hours * 3600 + minutes * 60);
     }
 
     private long time() {

@@ -5,7 +5,9 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.pattern.DatePattern.Element;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.zone.Zone;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /// `to_date` and `to_timestamp`: goes through pattern and text side by side and notes the fields;
 /// [DateFields] makes a time of them.
@@ -58,6 +60,60 @@ public final class DateReader {
         DateReader reader = new DateReader(text, pattern);
         reader.read();
         return reader.fields.timestamp(zone);
+    }
+
+    /// Reads by the rules of standard SQL: the text matches the whole pattern, character for character.
+    public static ParsedDateTime exact(String text, String pattern) {
+        return new DateReader(text, pattern).readExactly();
+    }
+
+    private ParsedDateTime readExactly() {
+        for (Element element : elements) {
+            if (element instanceof Element.Literal(int character, boolean separator)
+                    && separator
+                    && "-./,':; ".indexOf(character) < 0) {
+                throw DateText.invalid(
+                        "invalid datetime format separator: \""
+                                + Character.toString(character)
+                                + "\"");
+            }
+        }
+        Set<DateField.Part> parts = EnumSet.noneOf(DateField.Part.class);
+        for (int i = 0; i < elements.size(); i++) {
+            if (text.atEnd()) {
+                throw DateText.invalid("input string is too short for datetime format");
+            }
+            switch (elements.get(i)) {
+                case Element.Literal literal -> text.expect(literal);
+                case Element.Field field -> {
+                    read(field, i);
+                    parts.add(field.field().part());
+                }
+            }
+        }
+        text.skipBlanks();
+        if (!text.atEnd()) {
+            throw DateText.invalid(
+                    "trailing characters remain in input string after datetime format");
+        }
+        return fields.parsed(kindOf(parts));
+    }
+
+    private static ParsedDateTime.Kind kindOf(Set<DateField.Part> parts) {
+        boolean hasDate = parts.contains(DateField.Part.DATE);
+        boolean hasZone = parts.contains(DateField.Part.ZONE);
+        if (parts.contains(DateField.Part.TIME)) {
+            return hasDate
+                    ? hasZone ? ParsedDateTime.Kind.TIMESTAMPTZ : ParsedDateTime.Kind.TIMESTAMP
+                    : hasZone ? ParsedDateTime.Kind.TIMETZ : ParsedDateTime.Kind.TIME;
+        }
+        if (!hasDate || hasZone) {
+            throw DateText.invalid(
+                    "datetime format is "
+                            + (hasDate ? "zoned but" : "not dated and")
+                            + " not timed");
+        }
+        return ParsedDateTime.Kind.DATE;
     }
 
     private void read() {

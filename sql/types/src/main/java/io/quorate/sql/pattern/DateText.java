@@ -51,6 +51,17 @@ final class DateText {
         }
     }
 
+    void expect(Element.Literal literal) {
+        if (text.codePointAt(at) != literal.codePoint()) {
+            throw invalid(
+                    "unmatched format %s \"%c\""
+                            .formatted(
+                                    literal.separator() ? "separator" : "character",
+                                    literal.codePoint()));
+        }
+        character();
+    }
+
     void character() {
         if (!atEnd()) {
             at += Character.charCount(text.codePointAt(at));

@@ -102,7 +102,8 @@ class RegexTest {
         String text = "($ like_regex \"\\\\X\")";
         JsonPath path = JsonPath.parseStored(text);
         assertThat(path).hasToString(text);
-        assertThatThrownBy(() -> path.query(new Json.Text("a"), null, (_, left, _) -> left, true))
+        assertThatThrownBy(() ->
+                        path.query(new Json.Text("a"), null, (_, left, _) -> left, null, true))
                 .hasMessageContaining("invalid escape");
     }
 

@@ -63,7 +63,8 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller {
                 RoutineCalls.candidates(call, oid, binding, expressions.place());
         if (candidates.isEmpty()) {
             OrderedSets.refuseHypothetical(call);
-        } else if (call.arguments().stream().anyMatch(this::isOutputMarker)) {
+        }
+        if (call.arguments().stream().anyMatch(this::isOutputMarker)) {
             return bind(withoutOutputMarkers(call), oid);
         }
         ExpressionBinder ofArguments =

@@ -156,6 +156,7 @@ public final class CommonTables {
                     "WITH clause containing a data-modifying statement must be at the top level",
                     table.position());
         }
+refuseSearchAndCycle(table);
         BoundStatement statement = changes.bind(change, scope);
         List<OutputColumn> columns = named(statement.columns(), table.columns(), table);
         return new Bound(
@@ -170,15 +171,13 @@ public final class CommonTables {
 
     private Bound define(With.CommonTable table, boolean recursive) {
         Query query = (Query) table.statement();
-        if (table.search() != null || table.cycle() != null) {
-            throw Errors.unsupported("SEARCH and CYCLE", table.position());
-        }
         if (recursive) {
             Bound defined = defineRecursive(table, query);
             if (defined != null) {
                 return defined;
             }
         }
+        refuseSearchAndCycle(table);
         BoundRel rel = queries.bind(query, scope, true);
         List<OutputColumn> columns = named(rel.columns(), table.columns(), table);
         int id = binding.nextCommonTable();
@@ -186,6 +185,12 @@ public final class CommonTables {
                 new CommonTableDefinition(id, table.name().text(), columns),
                 rel.rel(),
                 table.materialization());
+    }
+
+    private static void refuseSearchAndCycle(With.CommonTable table) {
+        if (table.search() != null || table.cycle() != null) {
+            throw Errors.error(ErrorCode.SYNTAX_ERROR, "WITH query is not recursive", table.position());
+        }
     }
 
     /// Null where the query does not use itself.
@@ -204,10 +209,14 @@ public final class CommonTables {
         Scope inside = ownTables.define(own);
         BoundRel base = queries.bind(union.left(), inside, true);
         List<OutputColumn> columns = named(base.columns(), table.columns(), table);
+        SearchAndCycle clauses = new SearchAndCycle(binding, inside, table, columns);
+        base = clauses.first(new BoundRel(base.rel(), columns));
+        columns = base.columns();
+        Query recursiveTerm = clauses.withParentColumns(union.right());
         String name = table.name().text();
         CommonTableDefinition itself =
-                new CommonTableDefinition(binding.nextCommonTable(), name, columns);
-        BoundRel step = queries.bind(union.right(), with(inside, List.of(itself)), false);
+                new CommonTableDefinition(binding.nextCommonTable(), name, columns).hiding(clauses.columnCount());
+        BoundRel step = queries.bind(recursiveTerm, with(inside, List.of(itself)), false);
         if (itself.uses() == 0) {
             return null;
         }
@@ -225,8 +234,8 @@ public final class CommonTables {
             // PostgreSQL refuses this. Older releases accepted a path that starts as ARRAY[name],
             // since that had no length.
             columns = columns.stream().map(CommonTables::withoutElementLength).toList();
-            itself = new CommonTableDefinition(binding.nextCommonTable(), name, columns);
-            step = queries.bind(union.right(), with(inside, List.of(itself)), false);
+            itself = new CommonTableDefinition(binding.nextCommonTable(), name, columns).hiding(clauses.columnCount());
+            step = queries.bind(recursiveTerm, with(inside, List.of(itself)), false);
         }
         Rel.Recursive rel =
                 new Rel.Recursive(
@@ -234,7 +243,7 @@ public final class CommonTables {
                         name,
                         union.all(),
                         base.rel(),
-                        stepOf(step, columns, name, union.position()).rel(),
+                        clauses.next(new BoundRel(stepOf(step, columns, name, union.position()).rel(), columns)),
                         union.all()
                                 ? List.of()
                                 : new CollatedSets(binding, columns, union.position()).locales());

@@ -101,6 +101,17 @@ public final class FromBinder {
             return withNames(List.of(table.withHidden(hidden)), columns);
         }
 
+        /// Leaves the last columns of a common table out of `*`.
+        private Item hiding(int count) {
+            List<Scope.Column> shown = columns.subList(0, columns.size() - count);
+            Scope.Table table = tables.getFirst();
+            return withNames(
+                    List.of(
+                            table.withNames(table.alias(), null, shown, shown)
+                                    .withHidden(columns.subList(shown.size(), columns.size()))),
+                    shown);
+        }
+
         /// For the scan of a table: with the rows of the tables below it.
         Item over(TableTree tree) {
             Rel.Scan scan = (Rel.Scan) rel;
@@ -194,7 +205,8 @@ public final class FromBinder {
         CommonTableDefinition common =
                 name.qualifier().isEmpty() ? CommonTables.find(base, name, binding) : null;
         if (common != null) {
-            return named(common.use(reference.position()), name.last(), reference.alias(), null);
+            return named(common.use(reference.position()), name.last(), reference.alias(), null)
+                    .hiding(common.hiddenColumns());
         }
         BoundRel transition = TransitionTables.find(name, binding);
         if (transition != null) {

@@ -13,6 +13,7 @@ public final class CommonTableDefinition implements CommonTableName {
     private final List<OutputColumn> columns;
     private final boolean readable;
     private int uses;
+    private int hiddenColumns;
 
     public CommonTableDefinition(int id, String name, List<OutputColumn> columns) {
         this(id, name, columns, true);
@@ -25,6 +26,16 @@ public final class CommonTableDefinition implements CommonTableName {
         this.name = name;
         this.columns = columns;
         this.readable = readable;
+    }
+
+    /// Leaves the last columns out of `*`.
+    public CommonTableDefinition hiding(int count) {
+        hiddenColumns = count;
+        return this;
+    }
+
+    public int hiddenColumns() {
+        return hiddenColumns;
     }
 
     public int id() {

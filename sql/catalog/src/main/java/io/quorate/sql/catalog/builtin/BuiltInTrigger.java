@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The trigger functions in `pg_catalog`.
 public enum BuiltInTrigger {
+    SUPPRESS_REDUNDANT_UPDATES_TRIGGER(1291),
     TSVECTOR_UPDATE_TRIGGER(3752),
     TSVECTOR_UPDATE_TRIGGER_COLUMN(3753);
 

@@ -82,7 +82,11 @@ final class CopyEncoder {
             }
         }
         line.putByte('\n');
-        options.encoding().transcode(line);
+        if (!options.encoding().isUtf8()) {
+            String text = line.toUtf8();
+            line.clear();
+            line.putRaw(options.encoding().encode(text));
+        }
         return line;
     }
 

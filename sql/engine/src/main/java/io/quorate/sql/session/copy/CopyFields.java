@@ -3,6 +3,7 @@ package io.quorate.sql.session.copy;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.type.ValueSize;
+import io.quorate.sql.type.encoding.CharacterEncoding;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -90,7 +91,7 @@ final class CopyFields {
                 default -> plain.putByte(escaped);
             }
         }
-        return CopyEncoding.UTF8.decode(plain.toSlice());
+        return CharacterEncoding.UTF8.decode(plain.toSlice());
     }
 
     /// Appends the byte whose digits begin at `from`, or the character before if there are none. Returns the

@@ -1,6 +1,7 @@
 package io.quorate.sql.session.copy;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.type.encoding.CharacterEncoding;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ final class CopyHints {
                 || line.startsWith(ByteSlice.of(0xfe, 0xff))) {
             return "The data begins with the byte order mark of UTF-16. Save the file as UTF-8.";
         }
-        return options.encoding() == CopyEncoding.UTF8 && !line.isAscii()
+        return options.encoding() == CharacterEncoding.UTF8 && !line.isAscii()
                 ? "If the file is not in UTF-8, name its encoding, such as ENCODING 'WIN1252'."
                 : null;
     }

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.Option.Value;
+import io.quorate.sql.type.encoding.CharacterEncoding;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +33,7 @@ public record CopyOptions(
         @Nullable List<String> forceQuote,
         List<String> forceNull,
         List<String> forceNotNull,
-        CopyEncoding encoding) {
+        CharacterEncoding encoding) {
 
     /// Reads the options of a statement; SYNTAX_ERROR, INVALID_PARAMETER_VALUE or
     /// FEATURE_NOT_SUPPORTED for what is no option, no value, or not carried out.
@@ -51,7 +52,7 @@ public record CopyOptions(
         boolean forceAll = false;
         List<String> forceNull = List.of();
         List<String> forceNotNull = List.of();
-        CopyEncoding encoding = CopyEncoding.UTF8;
+        CharacterEncoding encoding = CharacterEncoding.UTF8;
         Set<String> given = new HashSet<>();
         for (Option option : options) {
             if (!given.add(option.name())) {
@@ -76,7 +77,7 @@ public record CopyOptions(
                 case "freeze" -> freeze = option.flag();
                 case "quote" -> quote = option.text();
                 case "escape" -> escape = option.text();
-                case "encoding" -> encoding = CopyEncoding.of(option);
+                case "encoding" -> encoding = encodingOf(option);
                 case "force_quote" -> {
                     forceAll = option.value() instanceof Value.Star;
                     forceQuote = forceAll ? List.of() : names(option);
@@ -230,5 +231,13 @@ public record CopyOptions(
             throw unsupported(message);
         }
         return text.charAt(0);
+    }
+
+    private static CharacterEncoding encodingOf(Option option) {
+        CharacterEncoding encoding = CharacterEncoding.find(option.text());
+        if (encoding == null) {
+            throw CharacterEncoding.unsupported(option.text()).withPosition(option.position());
+        }
+        return encoding;
     }
 }

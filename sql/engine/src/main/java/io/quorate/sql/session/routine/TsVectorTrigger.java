@@ -52,10 +52,9 @@ public final class TsVectorTrigger {
         int target = position("tsvector column", arguments.getFirst());
         requireType(target, typeAt(target).sameTypeAs(TextSearchTypes.TSVECTOR), "tsvector");
         Configuration configuration =
-                switch (function) {
-                    case TSVECTOR_UPDATE_TRIGGER -> named(arguments.get(1));
-                    case TSVECTOR_UPDATE_TRIGGER_COLUMN -> inColumn(arguments.get(1));
-                };
+                function == BuiltInTrigger.TSVECTOR_UPDATE_TRIGGER
+                        ? named(arguments.get(1))
+                        : inColumn(arguments.get(1));
         List<String> texts = new ArrayList<>();
         boolean isStale = call.event() == Event.INSERT;
         for (String name : arguments.subList(2, arguments.size())) {

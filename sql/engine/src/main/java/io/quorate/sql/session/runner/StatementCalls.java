@@ -1,6 +1,7 @@
 package io.quorate.sql.session.runner;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.session.routine.RedundantUpdates;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.RandomSource;
 import io.quorate.sql.api.Session.Notice;
@@ -137,7 +138,10 @@ record StatementCalls(
     public @Nullable Object fire(TriggerCall call) {
         BuiltInTrigger builtIn = BuiltInTrigger.of(call.trigger());
         if (builtIn != null) {
-            return new TsVectorTrigger(call, this).fire(builtIn);
+            return switch (builtIn) {
+case SUPPRESS_REDUNDANT_UPDATES_TRIGGER -> RedundantUpdates.suppress(call);
+case TSVECTOR_UPDATE_TRIGGER, TSVECTOR_UPDATE_TRIGGER_COLUMN -> new TsVectorTrigger(call, this).fire(builtIn);
+};
         }
         requireSettingsOf(call.trigger().functionOid());
         return functions.triggers().fire(call, schema, this);
@@ -154,6 +158,12 @@ record StatementCalls(
     }
 
     @Override
+    public String currentQuery() {
+requireGateway();
+return session().currentQuery();
+}
+
+@Override
     public long statementMicros() {
         return transactions().clock().statementMicros();
     }

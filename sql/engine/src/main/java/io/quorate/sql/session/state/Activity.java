@@ -25,6 +25,7 @@ public final class Activity {
 
     private final Clock clock;
     private final Client client;
+    private final SessionScope session;
     private final Settings settings;
     private final Cancels cancels;
     private final TransactionTimeout transactionTimeout;
@@ -45,12 +46,13 @@ public final class Activity {
     public Activity(
             Clock clock,
             Client client,
-            Settings settings,
+            SessionScope session,
             Cancels cancels,
             TransactionTimeout transactionTimeout,
             BooleanSupplier isInRoutine) {
         this.isInRoutine = isInRoutine;
-        this.settings = settings;
+        this.session = session;
+        settings = session.settings();
         this.cancels = cancels;
         this.transactionTimeout = transactionTimeout;
         this.clock = clock;
@@ -75,6 +77,7 @@ public final class Activity {
 
     /// The client has sent a statement. Does nothing if it is the active one already.
     public void receives(String text) {
+        session.setCurrentQuery(text);
         String query =
                 text.length() > QUERY_CHARACTERS ? text.substring(0, QUERY_CHARACTERS) : text;
         Moment last = moment;
@@ -95,6 +98,7 @@ public final class Activity {
 
     /// The client has its answer.
     public void rests(TransactionStatus status) {
+        session.setCurrentQuery("");
         Moment last = moment;
         State state =
                 switch (status) {

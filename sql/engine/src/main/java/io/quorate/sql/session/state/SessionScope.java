@@ -47,6 +47,7 @@ public final class SessionScope {
     private final SessionRoles roles;
     private final DerivedSettings derived;
     private final NestedTableLog nestedTables = new NestedTableLog();
+    private String currentQuery = "";
 
     /// @param names gives those behind the `reg…` types, for a schema and a search path
     public SessionScope(
@@ -79,6 +80,15 @@ public final class SessionScope {
 
     public SessionTransaction transactions() {
         return transactions;
+    }
+
+    /// The whole text of the client's statement; empty between statements.
+    public String currentQuery() {
+        return currentQuery;
+    }
+
+    void setCurrentQuery(String text) {
+        currentQuery = text;
     }
 
     public SessionRoles roles() {

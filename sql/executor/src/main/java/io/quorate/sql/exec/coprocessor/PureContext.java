@@ -67,6 +67,11 @@ public final class PureContext implements CallContext {
     }
 
     @Override
+    public String currentQuery() {
+        throw noSession();
+    }
+
+    @Override
     public long statementMicros() {
         throw noSession();
     }

@@ -6,9 +6,11 @@ import static io.quorate.sql.function.registry.Args.present;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.path.JsonPath;
+import io.quorate.sql.pattern.ParsedDateTime;
 import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigDecimal;
 import java.util.List;
@@ -20,38 +22,53 @@ public final class JsonPathFunctions {
     private JsonPathFunctions() {}
 
     public static void register(Registry registry) {
-        // Those for time zones differ in the method datetime() only.
-        for (String zoned : new String[] {"", "_tz"}) {
-            search(registry, "jsonb_path_query" + zoned, List::iterator);
-            search(registry, "jsonb_path_query_array" + zoned, Json::of);
-            search(
-                    registry,
-                    "jsonb_path_query_first" + zoned,
-                    items -> items.isEmpty() ? null : items.getFirst());
-            registry.function(
-                    "jsonb_path_exists" + zoned,
-                    (c, a) -> exists(a, jsonAt(a, 2), booleanAt(a, 3)));
-            registry.function(
-                    "jsonb_path_match" + zoned,
-                    (c, a) -> condition(items(a, jsonAt(a, 2), booleanAt(a, 3)), booleanAt(a, 3)));
-        }
-        registry.function("jsonb_path_exists_opr", (c, a) -> exists(a, null, true));
-        registry.function("jsonb_path_match_opr", (c, a) -> condition(items(a, null, true), true));
+        register(registry, "", _ -> null);
+        register(
+                registry,
+                "_tz",
+                c -> new ParsedDateTime.LocalZone(c.format().zone(), c.transactionMicros()));
+        registry.function("jsonb_path_exists_opr", (c, a) -> exists(a, null, null, true));
+        registry.function(
+                "jsonb_path_match_opr", (c, a) -> condition(items(a, null, null, true), true));
     }
 
-    private static void search(
-            Registry registry, String name, Function<List<Json>, @Nullable Object> answer) {
-        registry.function(name, (c, a) -> answer.apply(items(a, jsonAt(a, 2), booleanAt(a, 3))));
+    private static void register(
+            Registry registry,
+            String suffix,
+            Function<CallContext, ParsedDateTime.@Nullable LocalZone> zone) {
+        registry.function(
+                "jsonb_path_query" + suffix, (c, a) -> items(a, zone.apply(c)).iterator());
+        registry.function(
+                "jsonb_path_query_array" + suffix, (c, a) -> Json.of(items(a, zone.apply(c))));
+        registry.function(
+                "jsonb_path_query_first" + suffix,
+                (c, a) -> items(a, zone.apply(c)).stream().findFirst().orElse(null));
+        registry.function(
+                "jsonb_path_exists" + suffix,
+                (c, a) -> exists(a, jsonAt(a, 2), zone.apply(c), booleanAt(a, 3)));
+        registry.function(
+                "jsonb_path_match" + suffix,
+                (c, a) -> condition(items(a, zone.apply(c)), booleanAt(a, 3)));
+    }
+
+    private static List<Json> items(@Nullable Object[] a, ParsedDateTime.@Nullable LocalZone zone) {
+        return items(a, jsonAt(a, 2), zone, booleanAt(a, 3));
     }
 
     private static List<Json> items(
-            @Nullable Object[] a, @Nullable Json variables, boolean silent) {
-        return pathAt(a).query(jsonAt(a, 0), variables, JsonPathFunctions::compute, silent);
+            @Nullable Object[] a,
+            @Nullable Json variables,
+            ParsedDateTime.@Nullable LocalZone zone,
+            boolean silent) {
+        return pathAt(a).query(jsonAt(a, 0), variables, JsonPathFunctions::compute, zone, silent);
     }
 
     private static @Nullable Boolean exists(
-            @Nullable Object[] a, @Nullable Json variables, boolean silent) {
-        return pathAt(a).exists(jsonAt(a, 0), variables, JsonPathFunctions::compute, silent);
+            @Nullable Object[] a,
+            @Nullable Json variables,
+            ParsedDateTime.@Nullable LocalZone zone,
+            boolean silent) {
+        return pathAt(a).exists(jsonAt(a, 0), variables, JsonPathFunctions::compute, zone, silent);
     }
 
     private static JsonPath pathAt(@Nullable Object[] a) {

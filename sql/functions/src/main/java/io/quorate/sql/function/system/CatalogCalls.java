@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// Functions that clients use to read the catalog: most are answered by the catalog itself.
 public final class CatalogCalls {
     private static final int NAME_BYTES_MAX = 63;
-    private static final long UTF8_BYTES_MAX = 4;
 
     /// Answered by the catalog under their own names, less the types that tell some of them apart.
     private static final List<String> ANSWERED_BY_CATALOG =
@@ -127,7 +126,6 @@ public final class CatalogCalls {
             registry.function(name, (c, a) -> c.catalog().describe(plain, a));
         }
         registry.function("pg_is_other_temp_schema", (c, a) -> false);
-        registry.function("pg_encoding_max_length", (c, a) -> UTF8_BYTES_MAX);
         registry.function("nameconcatoid", (c, a) -> nameWithOid(textAt(a, 0), longAt(a, 1)));
         registry.function("oidvectortypes", (c, a) -> typeNames(c, arrayAt(a, 0)));
         registry.function("pg_options_to_table", (c, a) -> options(arrayAt(a, 0)));

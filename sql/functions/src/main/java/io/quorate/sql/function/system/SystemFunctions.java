@@ -27,7 +27,6 @@ public final class SystemFunctions {
     /// The release of PostgreSQL whose behaviour clients may expect.
     private static final String VERSION = "PostgreSQL 15.0 (Quorate 0.3.0)";
 
-    private static final int UTF8_ENCODING = 6;
     private static final double MICROS_PER_SECOND = 1e6;
 
     private SystemFunctions() {}
@@ -79,6 +78,7 @@ public final class SystemFunctions {
         registry.function(
                 "pg_trigger_depth", (c, a) -> c.catalog().describe("pg_trigger_depth", a));
         registry.function("pg_backend_pid", (c, a) -> (long) c.backendPid());
+        registry.function("current_query", (c, a) -> c.currentQuery());
         registry.function("pg_cancel_backend", (c, a) -> c.cancelSession(intAt(a, 0)));
         registry.function(
                 "pg_terminate_backend", (c, a) -> c.endSession(intAt(a, 0), longAt(a, 1)));
@@ -94,14 +94,6 @@ public final class SystemFunctions {
         registry.function("pg_my_temp_schema", (c, a) -> 0L);
         registry.function("pg_client_encoding", (c, a) -> "UTF8");
         registry.function("getdatabaseencoding", (c, a) -> "UTF8");
-        registry.function(
-                "PG_encoding_to_char", (c, a) -> longAt(a, 0) == UTF8_ENCODING ? "UTF8" : "");
-        registry.function(
-                "PG_char_to_encoding",
-                (c, a) ->
-                        textAt(a, 0).replace("-", "").equalsIgnoreCase("utf8")
-                                ? (long) UTF8_ENCODING
-                                : -1L);
     }
 
     private static void settings(Registry registry) {

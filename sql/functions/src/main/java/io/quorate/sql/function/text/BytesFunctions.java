@@ -11,7 +11,6 @@ import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -29,8 +28,7 @@ public final class BytesFunctions {
     public static void register(Registry registry) {
         registry.function("binary_encode", (c, a) -> encode(bytesAt(a, 0), textAt(a, 1)));
         registry.function("binary_decode", (c, a) -> decode(textAt(a, 0), textAt(a, 1)));
-        registry.function("pg_convert_to", (c, a) -> toBytes(textAt(a, 0), textAt(a, 1)));
-        registry.function("pg_convert_from", (c, a) -> fromBytes(bytesAt(a, 0), textAt(a, 1)));
+        EncodingFunctions.register(registry);
         registry.function("md5_text", (c, a) -> hex(digest("MD5", ByteSlice.utf8(textAt(a, 0)))));
         registry.function("md5_bytea", (c, a) -> hex(digest("MD5", bytesAt(a, 0))));
         registry.function("sha224_bytea", (c, a) -> digest("SHA-224", bytesAt(a, 0)));
@@ -137,24 +135,6 @@ public final class BytesFunctions {
 
     private static QuorateException unknownEncoding(String encoding) {
         return FunctionErrors.invalidParameter("unrecognized encoding: \"" + encoding + "\"");
-    }
-
-    private static ByteSlice toBytes(String text, String encoding) {
-        requireUtf8(encoding, "destination");
-        return ByteSlice.utf8(text);
-    }
-
-    private static String fromBytes(ByteSlice bytes, String encoding) {
-        requireUtf8(encoding, "source");
-        return TypeBinary.utf8(bytes);
-    }
-
-    private static void requireUtf8(String encoding, String which) {
-        String name = encoding.toUpperCase(Locale.ROOT).replace("-", "").replace("_", "");
-        if (!name.equals("UTF8") && !name.equals("UNICODE")) {
-            throw FunctionErrors.invalidParameter(
-                    "invalid " + which + " encoding name \"" + encoding + "\"");
-        }
     }
 
     private static ByteSlice substring(ByteSlice bytes, long start, @Nullable Long count) {

@@ -117,7 +117,8 @@ final class TermsTest {
                     paths,
                     (json, path) ->
                             Boolean.TRUE.equals(
-                                    ((JsonPath) path).exists((Json) json, null, ADDITION, true)));
+                                    ((JsonPath) path)
+                                            .exists((Json) json, null, ADDITION, null, true)));
             compare(
                     name,
                     condition("@@", true, SqlType.JSONB, SqlType.JSONPATH),
@@ -125,7 +126,7 @@ final class TermsTest {
                     predicates,
                     (json, path) ->
                             ((JsonPath) path)
-                                    .query((Json) json, null, ADDITION, true)
+                                    .query((Json) json, null, ADDITION, null, true)
                                     .equals(List.of(Json.of(true))));
         }
         compare(

@@ -3,6 +3,7 @@ package io.quorate.sql.json.path;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.json.Json;
+import io.quorate.sql.pattern.ParsedDateTime;
 import java.math.BigDecimal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +19,10 @@ public final class JsonPath {
     private final boolean strict;
     private final PathNode node;
     private final String text;
+    private final boolean hasDateTimeOrKeyValue;
 
-    JsonPath(boolean strict, PathNode node) {
+    JsonPath(boolean strict, PathNode node, boolean hasDateTimeOrKeyValue) {
+        this.hasDateTimeOrKeyValue = hasDateTimeOrKeyValue;
         this.strict = strict;
         this.node = node;
         this.text = PathText.format(strict, node);
@@ -45,24 +48,42 @@ public final class JsonPath {
     /// error (class 22), in lax mode it is passed over.
     ///
     /// @param variables an object with the values of `$name`, else 22023; null makes all of them null
+    /// @param zone null if the result must not depend on the session
     /// @param silent whether an error of the data merely ends the search
     public List<Json> query(
-            Json target, @Nullable Json variables, Arithmetic arithmetic, boolean silent) {
-        return run(target, variables, arithmetic).query(node, silent);
+            Json target,
+            @Nullable Json variables,
+            Arithmetic arithmetic,
+            ParsedDateTime.@Nullable LocalZone zone,
+            boolean silent) {
+        return run(target, variables, arithmetic, zone).query(node, silent);
     }
 
     /// Whether [#query] finds anything; null after a silenced error. Lax mode stops at the first item, and so meets no
     /// later error.
     public @Nullable Boolean exists(
-            Json target, @Nullable Json variables, Arithmetic arithmetic, boolean silent) {
-        return run(target, variables, arithmetic).exists(node, silent);
+            Json target,
+            @Nullable Json variables,
+            Arithmetic arithmetic,
+            ParsedDateTime.@Nullable LocalZone zone,
+            boolean silent) {
+        return run(target, variables, arithmetic, zone).exists(node, silent);
+    }
+
+    /// Whether the path has a method that release 0.3.0 cannot parse.
+    public boolean hasDateTimeOrKeyValue() {
+        return hasDateTimeOrKeyValue;
     }
 
     PathNode node() {
         return node;
     }
 
-    private PathRun run(Json target, @Nullable Json variables, Arithmetic arithmetic) {
+    private PathRun run(
+            Json target,
+            @Nullable Json variables,
+            Arithmetic arithmetic,
+            ParsedDateTime.@Nullable LocalZone zone) {
         if (variables != null && !(variables instanceof Json.Object)) {
             throw new QuorateException(
                             ErrorCode.INVALID_PARAMETER_VALUE, "\"vars\" argument is not an object")
@@ -70,7 +91,7 @@ public final class JsonPath {
                             "Jsonpath parameters should be encoded as key-value pairs of \"vars\""
                                     + " object.");
         }
-        return new PathRun(strict, target, (Json.Object) variables, arithmetic);
+        return new PathRun(strict, target, (Json.Object) variables, arithmetic, zone);
     }
 
     @Override

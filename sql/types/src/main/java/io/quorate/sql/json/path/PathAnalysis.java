@@ -96,7 +96,12 @@ final class PathAnalysis {
                                                 .toList();
                 case Step.Filter filter -> filters.add(toHold(filter.condition(), keys, depth + 1));
                 case Step.AnyElement _, Step.Elements _ -> {}
-                case Step.AnyMember _, Step.AnyDepth _, Step.Call _ -> keys = null;
+                case Step.AnyMember _,
+                        Step.AnyDepth _,
+                        Step.Call _,
+                        Step.DateTime _,
+                        Step.KeyValue _ ->
+                        keys = null;
             }
         }
         return keys;

@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class PathConditions {
     private final PathRun run;
     private final boolean strict;
+    private final PathDateTimes dateTimes;
 
-    PathConditions(PathRun run, boolean strict) {
+    PathConditions(PathRun run, boolean strict, PathDateTimes dateTimes) {
+        this.dateTimes = dateTimes;
         this.run = run;
         this.strict = strict;
     }
@@ -56,9 +58,9 @@ final class PathConditions {
                             () -> run.items(starts.prefix(), place),
                             place,
                             (left, right) ->
-                                    left instanceof Json.Text text
+                                    dateTimes.stringOf(left) instanceof String text
                                                     && right instanceof Json.Text prefix
-                                            ? (Boolean) text.value().startsWith(prefix.value())
+                                            ? (Boolean) text.startsWith(prefix.value())
                                             : null);
             case PathNode.LikeRegex like ->
                     any(
@@ -66,8 +68,8 @@ final class PathConditions {
                             () -> List.of(Json.Null.INSTANCE),
                             place,
                             (left, right) ->
-                                    left instanceof Json.Text text
-                                            ? (Boolean) like.pattern().isIn(text.value())
+                                    dateTimes.stringOf(left) instanceof String text
+                                            ? (Boolean) like.pattern().isIn(text)
                                             : null);
         };
     }
@@ -104,14 +106,17 @@ final class PathConditions {
 
     /// Null differs from everything else; other kinds cannot be compared with each other, nor can
     /// containers.
-    private static @Nullable Boolean compare(
-            PathNode.Comparator comparator, Json left, Json right) {
+    private @Nullable Boolean compare(PathNode.Comparator comparator, Json left, Json right) {
         boolean mixed = JsonOrder.rank(left) != JsonOrder.rank(right);
         if (mixed && (left instanceof Json.Null || right instanceof Json.Null)) {
             return comparator == PathNode.Comparator.NOT_EQUAL;
         }
         if (mixed || !left.isScalar()) {
             return null;
+        }
+        if (dateTimes.valueOf(left) != null || dateTimes.valueOf(right) != null) {
+            Integer order = dateTimes.compare(left, right);
+            return order == null ? null : (Boolean) comparator.holds(order);
         }
         return comparator.holds(JsonOrder.compare(left, right));
     }

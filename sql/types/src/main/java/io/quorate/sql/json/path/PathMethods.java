@@ -4,10 +4,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.path.PathNode.Method;
+import io.quorate.sql.pattern.ParsedDateTime;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// `.size()`, `.double()` and the others.
 final class PathMethods {
@@ -25,9 +27,11 @@ final class PathMethods {
         return method != Method.TYPE && method != Method.SIZE;
     }
 
-    static Json apply(Method method, Json item) {
+    /// @param dateTime the item's value, if `.datetime()` produced it
+    static Json apply(Method method, Json item, @Nullable ParsedDateTime dateTime) {
         return switch (method) {
-            case TYPE -> new Json.Text(item.typeName());
+            case TYPE ->
+                    new Json.Text(dateTime == null ? item.typeName() : dateTime.kind().typeName());
             case SIZE ->
                     Json.of(
                             BigDecimal.valueOf(

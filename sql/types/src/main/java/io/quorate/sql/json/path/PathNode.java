@@ -127,6 +127,12 @@ sealed interface PathNode {
         /// `? (…)`.
         record Filter(Predicate condition) implements Step {}
 
+        /// `.datetime()` or `.datetime("template")`.
+        record DateTime(@Nullable String template) implements Step {}
+
+        /// `.keyvalue()`.
+        record KeyValue() implements Step {}
+
         /// `.size()`.
         record Call(Method method) implements Step {}
     }

@@ -32,6 +32,8 @@ final class PathParser {
 
     private int subscripts;
 
+    private boolean hasDateTimeOrKeyValue;
+
     PathParser(String text, boolean checksPatterns) {
         this.checksPatterns = checksPatterns;
         this.tokens = new PathTokens(text);
@@ -46,7 +48,7 @@ final class PathParser {
         if (tokens.kind() != Kind.END) {
             throw tokens.error();
         }
-        return new JsonPath(strict, node);
+        return new JsonPath(strict, node, hasDateTimeOrKeyValue);
     }
 
     static String nameOf(Method method) {
@@ -334,10 +336,21 @@ final class PathParser {
                 return new Step.Call(method);
             }
         }
-        if (name.equals("keyvalue") || name.equals("datetime")) {
-            throw new QuorateException(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "the jsonpath method ." + name + "() is not supported yet");
+        if (name.equals("keyvalue")) {
+            tokens.next();
+            tokens.expectSymbol(")");
+            hasDateTimeOrKeyValue = true;
+            return new Step.KeyValue();
+        }
+        if (name.equals("datetime")) {
+            tokens.next();
+            String template = tokens.kind() == Kind.STRING ? tokens.text() : null;
+            if (template != null) {
+                tokens.next();
+            }
+            tokens.expectSymbol(")");
+            hasDateTimeOrKeyValue = true;
+            return new Step.DateTime(template);
         }
         throw tokens.error();
     }

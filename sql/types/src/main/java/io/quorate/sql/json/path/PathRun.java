@@ -7,33 +7,45 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.path.PathNode.Expression;
 import io.quorate.sql.json.path.PathNode.Step;
+import io.quorate.sql.pattern.ParsedDateTime;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Follows a path through one value. In lax mode arrays are opened where the path does not, and what
 /// is missing is passed over. It goes depth first, so that the items before an error are known.
 final class PathRun {
+    /// An object that `.keyvalue()` makes, with its entry among the ids.
+    private static final long OBJECT_BYTES = 256;
+
     private final boolean strict;
     private final Json root;
     private final Json.@Nullable Object variables;
     private final JsonPath.Arithmetic arithmetic;
     private final PathConditions conditions;
+    private final PathDateTimes dateTimes;
+
+    /// The `id` that `.keyvalue()` gives each object; the root has 0.
+    private @Nullable Map<Json, Integer> objectIds;
 
     PathRun(
             boolean strict,
             Json root,
             Json.@Nullable Object variables,
-            JsonPath.Arithmetic arithmetic) {
+            JsonPath.Arithmetic arithmetic,
+            ParsedDateTime.@Nullable LocalZone zone) {
         this.strict = strict;
         this.root = root;
         this.variables = variables;
         this.arithmetic = arithmetic;
-        this.conditions = new PathConditions(this, strict);
+        this.dateTimes = new PathDateTimes(zone);
+        this.conditions = new PathConditions(this, strict, dateTimes);
     }
 
     /// Where an expression stands.
@@ -233,7 +245,8 @@ final class PathRun {
 
     private static boolean opensArrays(Step step) {
         return switch (step) {
-            case Step.Member _, Step.AnyMember _, Step.Filter _ -> true;
+            case Step.Member _, Step.AnyMember _, Step.Filter _, Step.DateTime _, Step.KeyValue _ ->
+                    true;
             case Step.Call call -> PathMethods.opensArrays(call.method());
             case Step.AnyDepth _, Step.AnyElement _, Step.Elements _ -> false;
         };
@@ -268,11 +281,38 @@ final class PathRun {
                 yield !Boolean.TRUE.equals(conditions.holds(filter.condition(), inside))
                         || out.accept(item);
             }
+            case Step.DateTime method -> out.accept(dateTimes.parse(item, method.template()));
+            case Step.KeyValue _ -> keyValues(item, out);
             case Step.Call call ->
                     lacksArray && call.method() == PathNode.Method.SIZE
                             ? noArray(place, "item method .size()")
-                            : out.accept(PathMethods.apply(call.method(), item));
+                            : out.accept(
+                                    PathMethods.apply(
+                                            call.method(), item, dateTimes.valueOf(item)));
         };
+    }
+
+    private boolean keyValues(Json item, Sink out) {
+        if (!(item instanceof Json.Object object)) {
+            throw failure(
+                    ErrorCode.SQL_JSON_OBJECT_NOT_FOUND,
+                    "jsonpath item method .keyvalue() can only be applied to an object");
+        }
+        if (objectIds == null) {
+            objectIds = new IdentityHashMap<>();
+            objectIds.put(root, 0);
+        }
+        int next = objectIds.size();
+        StatementMemory.need(OBJECT_BYTES * next);
+        Json id = Json.of(BigDecimal.valueOf(objectIds.computeIfAbsent(object, _ -> next)));
+        for (Map.Entry<String, Json> member : object.members().entrySet()) {
+            Cancellation.step();
+            Json key = new Json.Text(member.getKey());
+            if (!out.accept(Json.of(Map.of("id", id, "key", key, "value", member.getValue())))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean member(Step.Member member, Json item, Place place, Sink out) {

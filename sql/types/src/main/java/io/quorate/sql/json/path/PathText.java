@@ -107,6 +107,14 @@ final class PathText {
                 out.append(']');
             }
             case Step.Filter filter -> wrapped("?(", filter.condition(), ")");
+            case Step.KeyValue _ -> out.append(".keyvalue()");
+            case Step.DateTime method -> {
+                out.append(".datetime(");
+                if (method.template() != null) {
+                    JsonFormat.quote(method.template(), out);
+                }
+                out.append(')');
+            }
             case Step.Call call ->
                     out.append('.').append(PathParser.nameOf(call.method())).append("()");
         }
