@@ -28,7 +28,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Logical replication against a live PostgreSQL: the same messages, and its own consumers.
 @ExtendWith(ClusterExtension.class)
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 @Timeout(240)
 class PostgresConsumersTest {
     private static final String DATABASE = "consumed";
@@ -67,6 +66,7 @@ class PostgresConsumersTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void messagesArePostgresMessages() throws Exception {
         String script;
         try (InputStream in = getClass().getResourceAsStream("/replication/changes.sql")) {
@@ -97,6 +97,7 @@ class PostgresConsumersTest {
 
     /// Quorate runs a statement again when a function in it first writes.
     @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void aRetriedStatementGetsTheChangesThatItHadConsumed() throws Exception {
         onBoth(
                 """
@@ -194,6 +195,7 @@ class PostgresConsumersTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void pgRecvlogicalCreatesStreamsAndDropsASlot() throws Exception {
         Rows.execute(quorate, "CREATE TABLE t (v text); CREATE PUBLICATION p FOR TABLE t");
         receive("--create-slot", "--plugin=pgoutput");

@@ -1,5 +1,7 @@
 package io.quorate.tests.cluster.soak;
 
+import java.io.IOException;
+import io.quorate.tests.cluster.health.SlowDisks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.tests.cluster.Await;
@@ -17,6 +19,7 @@ final class Faults {
     static final int SURVIVOR = 0;
 
     private final NodeProcesses nodes;
+private final SlowDisks disks;
     private final Orders orders;
     private final Feed feed;
     private final Journal journal;
@@ -31,16 +34,22 @@ final class Faults {
         PAUSE,
         KILL,
         PARTITION,
-        KILL_MAJORITY
+        KILL_MAJORITY,
+        SLOW_DISK,
+        SLOW_LINKS,
+        CUT_LINK,
+        ALL_DISKS_SLOW
     }
 
     Faults(
             NodeProcesses nodes,
+SlowDisks disks,
             Orders orders,
             Feed feed,
             Journal journal,
             SplittableRandom random) {
         this.nodes = nodes;
+this.disks = disks;
         this.orders = orders;
         this.feed = feed;
         this.journal = journal;
@@ -53,13 +62,15 @@ final class Faults {
     }
 
     /// After a calm, causes a fault, heals it, and waits for progress. Both last for a number of the clients' transactions.
-    void next() {
+    void next() throws IOException {
         orders.awaitAttempts(random.nextInt(50, 250));
         restartHalted();
         Kind kind = first.isEmpty() ? draw() : first.remove();
         List<Integer> victims =
                 switch (kind) {
-                    case PAUSE, PARTITION -> List.of(random.nextInt(SoakTest.NODES));
+                    case PAUSE, PARTITION, SLOW_DISK, SLOW_LINKS -> List.of(random.nextInt(SoakTest.NODES));
+case CUT_LINK -> othersThan(random.nextInt(SoakTest.NODES));
+case ALL_DISKS_SLOW -> IntStream.range(0, SoakTest.NODES).boxed().toList();
                     case KILL -> List.of(random.nextInt(SURVIVOR + 1, SoakTest.NODES));
                     case KILL_MAJORITY ->
                             IntStream.range(SURVIVOR + 1, SoakTest.NODES).boxed().toList();
@@ -88,6 +99,23 @@ final class Faults {
                 last.run();
                 nodes.heal();
             }
+            case SLOW_DISK, ALL_DISKS_SLOW -> {
+                delaySyncs(victims, Duration.ofMillis(random.nextInt(100, kind == Kind.SLOW_DISK ? 1500 : 400)));
+                last.run();
+                delaySyncs(victims, Duration.ZERO);
+            }
+            case SLOW_LINKS -> {
+                Duration delay = Duration.ofMillis(random.nextInt(30, 250));
+                int victim = victims.getFirst();
+                othersThan(victim).forEach(other -> nodes.links().delay(victim + 1, other + 1, delay));
+                last.run();
+                nodes.heal();
+            }
+            case CUT_LINK -> {
+                nodes.links().cut(victims.getFirst() + 1, victims.getLast() + 1);
+                last.run();
+                nodes.heal();
+            }
             case KILL, KILL_MAJORITY -> {
                 victims.forEach(nodes::kill);
                 last.run();
@@ -100,12 +128,20 @@ final class Faults {
         journal.check("progress after " + fault, () -> awaitProgress(kind));
     }
 
+    /// All kinds are equally likely, except that the loss of a majority is rare.
     private Kind draw() {
-        int percent = random.nextInt(100);
-        if (percent < 80) {
-            return percent < 40 ? Kind.PAUSE : Kind.PARTITION;
+        Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
+        return kind == Kind.KILL_MAJORITY && random.nextInt(4) > 0 ? Kind.KILL : kind;
+    }
+
+    private static List<Integer> othersThan(int index) {
+        return IntStream.range(0, SoakTest.NODES).filter(other -> other != index).boxed().toList();
+    }
+
+    private void delaySyncs(List<Integer> indexes, Duration perSync) throws IOException {
+        for (int index : indexes) {
+            disks.delay(index + 1, perSync);
         }
-        return percent < 97 ? Kind.KILL : Kind.KILL_MAJORITY;
     }
 
     private void awaitProgress(Kind kind) {

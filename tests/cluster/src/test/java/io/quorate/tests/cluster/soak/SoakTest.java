@@ -1,5 +1,6 @@
 package io.quorate.tests.cluster.soak;
 
+import io.quorate.tests.cluster.health.SlowDisks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /// Three node processes serve the TPC-C-like workload, schema changes, backups and a replication slot for
-/// `-Dquorate.minutes`, while they are killed, paused and cut off. `-Dquorate.seed` decides the requests and faults, but
+/// `-Dquorate.minutes`, while they are killed, paused, slowed and cut off. `-Dquorate.seed` decides the requests and faults, but
 /// not their timing. The logs of the nodes, the journal and the samples stay in `target/soak-*`.
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 @EnabledOnOs(OS.LINUX)
@@ -54,12 +55,13 @@ final class SoakTest {
                 "-Dquorate.seed=%d -Dquorate.minutes=%d, logs in %s%n", SEED, MINUTES, directory);
         try (Journal journal = new Journal(directory.resolve("journal.log"))) {
             Backups backups;
+SlowDisks disks = new SlowDisks(directory);
             try (NodeProcesses nodes =
-                    new NodeProcesses(SoakTest::command, NODES, directory, null, true)) {
+                    new NodeProcesses(arguments -> disks.wrap(command(arguments)), NODES, directory, null, true)) {
                 Loader.load(patientUrls(nodes).getFirst(), Orders.SCALE);
                 Orders orders = new Orders(nodes.urls(), journal);
                 backups = new Backups(nodes.urls(), directory.resolve("backups"), orders, journal);
-                soak(nodes, orders, backups, directory, journal);
+                soak(nodes, disks, orders, backups, directory, journal);
                 nodes.halts().forEach(journal::problem);
                 checkLogs(nodes, journal);
             }
@@ -81,11 +83,11 @@ final class SoakTest {
     }
 
     private void soak(
-            NodeProcesses nodes, Orders orders, Backups backups, Path directory, Journal journal)
+            NodeProcesses nodes, SlowDisks disks, Orders orders, Backups backups, Path directory, Journal journal)
             throws IOException, SQLException, InterruptedException {
         List<String> urls = patientUrls(nodes);
         Feed feed = new Feed(nodes.urls(), journal, random.split());
-        Faults faults = new Faults(nodes, orders, feed, journal, random.split());
+        Faults faults = new Faults(nodes, disks, orders, feed, journal, random.split());
         Samples samples = new Samples(nodes, directory.resolve("samples"), journal);
         SchemaChanges changes = new SchemaChanges(urls, journal, random.split());
         SplittableRandom auditors = random.split();
