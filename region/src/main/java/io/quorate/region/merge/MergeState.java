@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record MergeState(
         boolean isManual, @Nullable Attempt attempt, MergeStep.@Nullable Freeze freeze) {
 
-    /// Also of a region without a stored state: release 0ce4d19f split only by hand.
+    /// Also of a region without a stored state: release 0.1.0 split only by hand.
     public static final MergeState MANUAL = new MergeState(true, null, null);
 
     public static final MergeState AUTOMATIC = new MergeState(false, null, null);

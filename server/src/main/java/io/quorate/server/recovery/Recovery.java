@@ -222,7 +222,7 @@ public final class Recovery implements Closeable {
                 maps.add(stored.map());
             }
         }
-        // Clusters that began with release 0ce4d19f all have the charter 0.
+        // Clusters that began with release 0.1.0 all have the charter 0.
         if (maps.stream().filter(ClusterMap::isReplicated).map(ClusterMap::id).distinct().count()
                 > 1) {
             throw refusal("these directories belong to different clusters", ONE_CLUSTER);

@@ -265,7 +265,7 @@ class BalancerTest {
         }
     }
 
-    /// Prints the figure of `docs/benchmarks.md`.
+    /// Prints the figure of `docs/internals/measurements.md`.
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void plansForAThousandNodesAndAMillionRegions() {

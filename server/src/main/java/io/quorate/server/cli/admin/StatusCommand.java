@@ -58,7 +58,7 @@ public final class StatusCommand implements Callable<Integer> {
             err.flush();
         }
         if (!checks) {
-            // Scripts for release f66b74d9 poll this command while nodes are down.
+            // Scripts for release 0.2.0 poll this command while nodes are down.
             return 0;
         }
         return switch (status.level()) {

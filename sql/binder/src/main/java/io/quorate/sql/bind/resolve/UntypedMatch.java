@@ -9,7 +9,7 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.SqlType;
 import java.util.regex.Pattern;
 
-/// `@@` between two untyped operands. PostgreSQL takes it for text search, and release f66b74d9 for a JSON path match.
+/// `@@` between two untyped operands. PostgreSQL takes it for text search, and release 0.2.0 for a JSON path match.
 /// It stays a JSON path match unless a literal shows that it is none. Text in a parameter then fails as invalid input,
 /// where the other choice would silently give older programs another answer.
 public final class UntypedMatch {

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 public final class CatalogImage {
     private static final KeyRange ALL = KeyRange.prefix(ByteSlice.utf8("m"));
 
-    /// Release 0ce4d19f locks and writes this key in each schema change.
+    /// Release 0.1.0 locks and writes this key in each schema change.
     private static final ByteSlice TURN_KEY = ByteSlice.utf8("ml");
 
     /// The row of the first superuser.

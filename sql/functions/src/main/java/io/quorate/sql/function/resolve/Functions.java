@@ -104,7 +104,7 @@ public final class Functions {
         return resolved(choice.best(), written, rules);
     }
 
-    /// Whether the function joined others of its name after release f66b74d9. It loses a tie, because stored
+    /// Whether the function joined others of its name after release 0.2.0. It loses a tie, because stored
     /// definitions are resolved again, and a call that had one meaning must not become ambiguous.
     private static boolean isLaterOverload(int oid) {
         return oid == PG_SIZE_PRETTY_OF_NUMERIC;

@@ -170,7 +170,7 @@ class NodesSimTest extends SqlOnNodes {
         assertThat(sql(2, "SELECT count(*) FROM t")).isEqualTo("101");
     }
 
-    /// Prints the figure of `docs/benchmarks.md`.
+    /// Prints the figure of `docs/internals/measurements.md`.
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void aNewNodeHasItsShareOf300RegionsInFiveMinutes() {

@@ -46,7 +46,7 @@ class ScaleSimTest {
         }
     }
 
-    /// Prints the figures of `docs/benchmarks.md`.
+    /// Prints the figures of `docs/internals/measurements.md`.
     @ParameterizedTest
     @EnumSource(names = {"CPU", "STORAGE"})
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
