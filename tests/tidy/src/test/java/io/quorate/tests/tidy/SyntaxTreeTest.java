@@ -40,7 +40,6 @@ class SyntaxTreeTest {
                             "every table is logged, and a notice says so"),
                     entry("AlterAction.Unsupported", REFUSED),
                     entry("Condition.IsDocument", REFUSED),
-                    entry("Expression.CurrentOf", REFUSED),
                     entry(
                             "ObjectStatement.DomainAction.DropConstraint#cascade",
                             "nothing depends on a domain's constraint"),

@@ -10,12 +10,14 @@ import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollatedSets;
 import io.quorate.sql.bind.resolve.Derivations;
+import io.quorate.sql.bind.resolve.SearchAndCycle;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.CommonTableDefinition;
 import io.quorate.sql.bind.scope.CommonTableName;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.collation.Collations;
@@ -156,7 +158,7 @@ public final class CommonTables {
                     "WITH clause containing a data-modifying statement must be at the top level",
                     table.position());
         }
-refuseSearchAndCycle(table);
+        refuseSearchAndCycle(table);
         BoundStatement statement = changes.bind(change, scope);
         List<OutputColumn> columns = named(statement.columns(), table.columns(), table);
         return new Bound(
@@ -189,7 +191,8 @@ refuseSearchAndCycle(table);
 
     private static void refuseSearchAndCycle(With.CommonTable table) {
         if (table.search() != null || table.cycle() != null) {
-            throw Errors.error(ErrorCode.SYNTAX_ERROR, "WITH query is not recursive", table.position());
+            throw Errors.error(
+                    ErrorCode.SYNTAX_ERROR, "WITH query is not recursive", table.position());
         }
     }
 
@@ -209,13 +212,21 @@ refuseSearchAndCycle(table);
         Scope inside = ownTables.define(own);
         BoundRel base = queries.bind(union.left(), inside, true);
         List<OutputColumn> columns = named(base.columns(), table.columns(), table);
-        SearchAndCycle clauses = new SearchAndCycle(binding, inside, table, columns);
+        SearchAndCycle clauses =
+                new SearchAndCycle(
+                        binding,
+                        inside,
+                        table,
+                        columns,
+                        (row, value) ->
+                                new ExpressionBinder(binding, row, Place.WHERE).bind(value));
         base = clauses.first(new BoundRel(base.rel(), columns));
         columns = base.columns();
         Query recursiveTerm = clauses.withParentColumns(union.right());
         String name = table.name().text();
         CommonTableDefinition itself =
-                new CommonTableDefinition(binding.nextCommonTable(), name, columns).hiding(clauses.columnCount());
+                new CommonTableDefinition(binding.nextCommonTable(), name, columns)
+                        .hiding(clauses.columnCount());
         BoundRel step = queries.bind(recursiveTerm, with(inside, List.of(itself)), false);
         if (itself.uses() == 0) {
             return null;
@@ -234,7 +245,9 @@ refuseSearchAndCycle(table);
             // PostgreSQL refuses this. Older releases accepted a path that starts as ARRAY[name],
             // since that had no length.
             columns = columns.stream().map(CommonTables::withoutElementLength).toList();
-            itself = new CommonTableDefinition(binding.nextCommonTable(), name, columns).hiding(clauses.columnCount());
+            itself =
+                    new CommonTableDefinition(binding.nextCommonTable(), name, columns)
+                            .hiding(clauses.columnCount());
             step = queries.bind(recursiveTerm, with(inside, List.of(itself)), false);
         }
         Rel.Recursive rel =
@@ -243,7 +256,10 @@ refuseSearchAndCycle(table);
                         name,
                         union.all(),
                         base.rel(),
-                        clauses.next(new BoundRel(stepOf(step, columns, name, union.position()).rel(), columns)),
+                        clauses.next(
+                                new BoundRel(
+                                        stepOf(step, columns, name, union.position()).rel(),
+                                        columns)),
                         union.all()
                                 ? List.of()
                                 : new CollatedSets(binding, columns, union.position()).locales());

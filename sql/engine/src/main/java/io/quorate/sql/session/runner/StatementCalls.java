@@ -1,7 +1,6 @@
 package io.quorate.sql.session.runner;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.sql.session.routine.RedundantUpdates;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.RandomSource;
 import io.quorate.sql.api.Session.Notice;
@@ -24,6 +23,7 @@ import io.quorate.sql.nested.RowStore;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.session.locking.AdvisoryLocks;
+import io.quorate.sql.session.routine.RedundantUpdates;
 import io.quorate.sql.session.routine.TsVectorTrigger;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
@@ -139,9 +139,10 @@ record StatementCalls(
         BuiltInTrigger builtIn = BuiltInTrigger.of(call.trigger());
         if (builtIn != null) {
             return switch (builtIn) {
-case SUPPRESS_REDUNDANT_UPDATES_TRIGGER -> RedundantUpdates.suppress(call);
-case TSVECTOR_UPDATE_TRIGGER, TSVECTOR_UPDATE_TRIGGER_COLUMN -> new TsVectorTrigger(call, this).fire(builtIn);
-};
+                case SUPPRESS_REDUNDANT_UPDATES_TRIGGER -> RedundantUpdates.suppress(call);
+                case TSVECTOR_UPDATE_TRIGGER, TSVECTOR_UPDATE_TRIGGER_COLUMN ->
+                        new TsVectorTrigger(call, this).fire(builtIn);
+            };
         }
         requireSettingsOf(call.trigger().functionOid());
         return functions.triggers().fire(call, schema, this);
@@ -159,11 +160,11 @@ case TSVECTOR_UPDATE_TRIGGER, TSVECTOR_UPDATE_TRIGGER_COLUMN -> new TsVectorTrig
 
     @Override
     public String currentQuery() {
-requireGateway();
-return session().currentQuery();
-}
+        requireGateway();
+        return session().currentQuery();
+    }
 
-@Override
+    @Override
     public long statementMicros() {
         return transactions().clock().statementMicros();
     }

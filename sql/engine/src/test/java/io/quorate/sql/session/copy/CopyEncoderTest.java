@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.CharacterEncoding;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -92,7 +93,7 @@ class CopyEncoderTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                CopyEncoding.UTF8);
+                CharacterEncoding.UTF8);
     }
 
     private void check(boolean csv, UnaryOperator<String> reference) {

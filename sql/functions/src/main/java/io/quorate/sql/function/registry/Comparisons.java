@@ -1,11 +1,11 @@
 package io.quorate.sql.function.registry;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.sql.type.encoding.RecordImages;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.datetime.DateTimes;
+import io.quorate.sql.type.encoding.RecordImages;
 import io.quorate.sql.type.value.Datums;
 import io.quorate.sql.type.value.Tids;
 import java.util.List;
@@ -89,7 +89,10 @@ public final class Comparisons {
         all(registry, "array_%s", (c, a, b) -> compareArrays(a, b));
         all(registry, "oidvector%s", (c, a, b) -> compareArrays(a, b));
         all(registry, "record_%s", SqlType.RECORD);
-all(registry, "record_image_%s", (c, a, b) -> RecordImages.compare((List<?>) a, (List<?>) b));
+        all(
+                registry,
+                "record_image_%s",
+                (c, a, b) -> RecordImages.compare((List<?>) a, (List<?>) b));
         for (String name : List.of("name%s", "name%stext", "text%sname")) {
             all(registry, name, SqlType.TEXT);
         }

@@ -33,11 +33,11 @@ class CallableTest {
                 assertThat(call.getInt(2) + " " + call.getInt(3)).isEqualTo("3 4");
             }
             try (CallableStatement call = connection.prepareCall("{? = call upper(?)}")) {
-call.registerOutParameter(1, Types.VARCHAR);
-call.setString(2, "built-in");
-call.execute();
-assertThat(call.getString(1)).isEqualTo("BUILT-IN");
-}
+                call.registerOutParameter(1, Types.VARCHAR);
+                call.setString(2, "built-in");
+                call.execute();
+                assertThat(call.getString(1)).isEqualTo("BUILT-IN");
+            }
             try (CallableStatement call = connection.prepareCall("CALL callable.twice(?, ?)")) {
                 // From the fifth run on, the driver keeps the statement on the server.
                 for (int n = 0; n < 7; n++) {

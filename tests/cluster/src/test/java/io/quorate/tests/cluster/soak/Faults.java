@@ -1,11 +1,11 @@
 package io.quorate.tests.cluster.soak;
 
-import java.io.IOException;
-import io.quorate.tests.cluster.health.SlowDisks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.tests.cluster.Await;
+import io.quorate.tests.cluster.health.SlowDisks;
 import io.quorate.tools.bank.cluster.NodeProcesses;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -19,7 +19,7 @@ final class Faults {
     static final int SURVIVOR = 0;
 
     private final NodeProcesses nodes;
-private final SlowDisks disks;
+    private final SlowDisks disks;
     private final Orders orders;
     private final Feed feed;
     private final Journal journal;
@@ -43,13 +43,13 @@ private final SlowDisks disks;
 
     Faults(
             NodeProcesses nodes,
-SlowDisks disks,
+            SlowDisks disks,
             Orders orders,
             Feed feed,
             Journal journal,
             SplittableRandom random) {
         this.nodes = nodes;
-this.disks = disks;
+        this.disks = disks;
         this.orders = orders;
         this.feed = feed;
         this.journal = journal;
@@ -68,9 +68,10 @@ this.disks = disks;
         Kind kind = first.isEmpty() ? draw() : first.remove();
         List<Integer> victims =
                 switch (kind) {
-                    case PAUSE, PARTITION, SLOW_DISK, SLOW_LINKS -> List.of(random.nextInt(SoakTest.NODES));
-case CUT_LINK -> othersThan(random.nextInt(SoakTest.NODES));
-case ALL_DISKS_SLOW -> IntStream.range(0, SoakTest.NODES).boxed().toList();
+                    case PAUSE, PARTITION, SLOW_DISK, SLOW_LINKS ->
+                            List.of(random.nextInt(SoakTest.NODES));
+                    case CUT_LINK -> othersThan(random.nextInt(SoakTest.NODES));
+                    case ALL_DISKS_SLOW -> IntStream.range(0, SoakTest.NODES).boxed().toList();
                     case KILL -> List.of(random.nextInt(SURVIVOR + 1, SoakTest.NODES));
                     case KILL_MAJORITY ->
                             IntStream.range(SURVIVOR + 1, SoakTest.NODES).boxed().toList();
@@ -100,14 +101,18 @@ case ALL_DISKS_SLOW -> IntStream.range(0, SoakTest.NODES).boxed().toList();
                 nodes.heal();
             }
             case SLOW_DISK, ALL_DISKS_SLOW -> {
-                delaySyncs(victims, Duration.ofMillis(random.nextInt(100, kind == Kind.SLOW_DISK ? 1500 : 400)));
+                delaySyncs(
+                        victims,
+                        Duration.ofMillis(
+                                random.nextInt(100, kind == Kind.SLOW_DISK ? 1500 : 400)));
                 last.run();
                 delaySyncs(victims, Duration.ZERO);
             }
             case SLOW_LINKS -> {
                 Duration delay = Duration.ofMillis(random.nextInt(30, 250));
                 int victim = victims.getFirst();
-                othersThan(victim).forEach(other -> nodes.links().delay(victim + 1, other + 1, delay));
+                othersThan(victim)
+                        .forEach(other -> nodes.links().delay(victim + 1, other + 1, delay));
                 last.run();
                 nodes.heal();
             }

@@ -1,10 +1,10 @@
 package io.quorate.tests.cluster.soak;
 
-import io.quorate.tests.cluster.health.SlowDisks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.tests.cluster.Subprocess;
+import io.quorate.tests.cluster.health.SlowDisks;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import io.quorate.tools.tpcc.Loader;
 import java.io.IOException;
@@ -55,9 +55,14 @@ final class SoakTest {
                 "-Dquorate.seed=%d -Dquorate.minutes=%d, logs in %s%n", SEED, MINUTES, directory);
         try (Journal journal = new Journal(directory.resolve("journal.log"))) {
             Backups backups;
-SlowDisks disks = new SlowDisks(directory);
+            SlowDisks disks = new SlowDisks(directory);
             try (NodeProcesses nodes =
-                    new NodeProcesses(arguments -> disks.wrap(command(arguments)), NODES, directory, null, true)) {
+                    new NodeProcesses(
+                            arguments -> disks.wrap(command(arguments)),
+                            NODES,
+                            directory,
+                            null,
+                            true)) {
                 Loader.load(patientUrls(nodes).getFirst(), Orders.SCALE);
                 Orders orders = new Orders(nodes.urls(), journal);
                 backups = new Backups(nodes.urls(), directory.resolve("backups"), orders, journal);
@@ -83,7 +88,12 @@ SlowDisks disks = new SlowDisks(directory);
     }
 
     private void soak(
-            NodeProcesses nodes, SlowDisks disks, Orders orders, Backups backups, Path directory, Journal journal)
+            NodeProcesses nodes,
+            SlowDisks disks,
+            Orders orders,
+            Backups backups,
+            Path directory,
+            Journal journal)
             throws IOException, SQLException, InterruptedException {
         List<String> urls = patientUrls(nodes);
         Feed feed = new Feed(nodes.urls(), journal, random.split());

@@ -1,4 +1,4 @@
-package io.quorate.sql.bind.query;
+package io.quorate.sql.bind.resolve;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Expr;
@@ -7,7 +7,6 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Errors;
-import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Compound;
@@ -23,13 +22,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The columns that SEARCH and CYCLE add to a recursive query. The recursive term passes on their values in the parent
 /// row, and a projection above it computes the next ones. Without these clauses nothing is changed.
-final class SearchAndCycle {
+public final class SearchAndCycle {
     /// Qualifies the columns, so that none is taken for a variable of a routine.
     private static final String ROW_ALIAS = "*recursion*";
 
@@ -38,6 +38,7 @@ final class SearchAndCycle {
     private record Added(Name name, Expression first, Expression next) {}
 
     private final Binding binding;
+    private final BiFunction<Scope, Expression, Expr> binder;
     private final Scope scope;
     private final With.CommonTable table;
     private final List<String> names;
@@ -45,8 +46,13 @@ final class SearchAndCycle {
     private final List<Added> added = new ArrayList<>();
 
     /// @param columns those that the query itself has
-    SearchAndCycle(
-            Binding binding, Scope scope, With.CommonTable table, List<OutputColumn> columns) {
+    public SearchAndCycle(
+            Binding binding,
+            Scope scope,
+            With.CommonTable table,
+            List<OutputColumn> columns,
+            BiFunction<Scope, Expression, Expr> binder) {
+        this.binder = binder;
         this.binding = binding;
         this.scope = scope;
         this.table = table;
@@ -60,17 +66,17 @@ final class SearchAndCycle {
         }
     }
 
-    int columnCount() {
+    public int columnCount() {
         return added.size();
     }
 
     /// The non-recursive term with the added columns.
-    BoundRel first(BoundRel base) {
+    public BoundRel first(BoundRel base) {
         return added.isEmpty() ? base : projected(base, Added::first);
     }
 
     /// The recursive term, which also selects the added columns of the parent row.
-    Query withParentColumns(Query step) {
+    public Query withParentColumns(Query step) {
         if (added.isEmpty()) {
             return step;
         }
@@ -98,12 +104,12 @@ final class SearchAndCycle {
     }
 
     /// Leaves out the children of rows that closed a cycle, and replaces the parent's values.
-    Rel next(BoundRel step) {
+    public Rel next(BoundRel step) {
         Rel rows = step.rel();
         With.Cycle cycle = table.cycle();
         if (cycle != null) {
             Expression isOpen = Expressions.binary(column(cycle.mark()), "<>", cycle.markValue());
-            rows = new Rel.Filter(rows, over(step).bindCondition(isOpen, "CYCLE"));
+            rows = new Rel.Filter(rows, binder.apply(over(step), isOpen));
         }
         return added.isEmpty()
                 ? rows
@@ -215,10 +221,10 @@ final class SearchAndCycle {
         List<Expr> values =
                 new ArrayList<>(BoundRel.references(input.rel()).subList(0, names.size()));
         List<OutputColumn> columns = new ArrayList<>(input.columns().subList(0, names.size()));
-        ExpressionBinder expressions = over(input);
+        Scope row = over(input);
         for (Added each : added) {
             Expression expression = value.apply(each);
-            values.add(expressions.bind(expression));
+            values.add(binder.apply(row, expression));
             columns.add(
                     OutputColumn.computed(each.name().text(), values.getLast().type())
                             .withDeclared(binding.declaredType(expression)));
@@ -226,7 +232,7 @@ final class SearchAndCycle {
         return new BoundRel(new Rel.Project(input.rel(), values), columns);
     }
 
-    private ExpressionBinder over(BoundRel input) {
+    private Scope over(BoundRel input) {
         List<Scope.Column> columns = new ArrayList<>();
         for (OutputColumn column : input.columns()) {
             Expr slot = new Expr.ColumnRef(columns.size(), column.type());
@@ -235,10 +241,7 @@ final class SearchAndCycle {
                             .withDeclared(column.declared().ofColumn()));
         }
         Scope.Table row = new Scope.Table(ROW_ALIAS, null, columns, null, -1);
-        return new ExpressionBinder(
-                binding,
-                new Scope(scope.closure(), List.of(row), List.of(), List.of()),
-                Place.WHERE);
+        return new Scope(scope.closure(), List.of(row), List.of(), List.of());
     }
 
     private Expression row(List<Expression> fields) {
