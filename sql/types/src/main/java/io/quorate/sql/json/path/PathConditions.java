@@ -58,7 +58,8 @@ final class PathConditions {
                             () -> run.items(starts.prefix(), place),
                             place,
                             (left, right) ->
-                                    dateTimes.stringOf(left) instanceof String text
+                                    left instanceof Json.Text(String text)
+                                                    && dateTimes.valueOf(left) == null
                                                     && right instanceof Json.Text prefix
                                             ? (Boolean) text.startsWith(prefix.value())
                                             : null);
@@ -68,7 +69,8 @@ final class PathConditions {
                             () -> List.of(Json.Null.INSTANCE),
                             place,
                             (left, right) ->
-                                    dateTimes.stringOf(left) instanceof String text
+                                    left instanceof Json.Text(String text)
+                                                    && dateTimes.valueOf(left) == null
                                             ? (Boolean) like.pattern().isIn(text)
                                             : null);
         };

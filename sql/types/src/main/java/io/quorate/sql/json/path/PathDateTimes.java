@@ -24,8 +24,7 @@ final class PathDateTimes {
 
     /// @param template null for the ISO formats
     Json parse(Json item, @Nullable String template) {
-        String text = stringOf(item);
-        if (text == null) {
+        if (!(item instanceof Json.Text(String text)) || valueOf(item) != null) {
             throw invalid("jsonpath item method .datetime() can only be applied to a string");
         }
         ParsedDateTime value = template == null ? parseIso(text) : DateReader.exact(text, template);
@@ -41,11 +40,6 @@ final class PathDateTimes {
     /// Null for an item of another type.
     @Nullable ParsedDateTime valueOf(Json item) {
         return values == null ? null : values.get(item);
-    }
-
-    /// Null for a date or time, and for any other item that is no string.
-    @Nullable String stringOf(Json item) {
-        return item instanceof Json.Text text && valueOf(item) == null ? text.value() : null;
     }
 
     /// Null unless both are dates or times that can be compared.
