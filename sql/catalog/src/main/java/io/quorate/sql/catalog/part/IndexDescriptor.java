@@ -254,6 +254,13 @@ public record IndexDescriptor(
                 : written.classes().get(key);
     }
 
+    /// @param classes one for each key, or none for the defaults
+    public IndexDescriptor withBtreeClasses(List<IndexAttribute.BtreeClass> classes) {
+        return classes.stream().allMatch(IndexAttribute.BtreeClass.DEFAULT::equals)
+                ? without(IndexAttribute.BtreeClasses.class)
+                : with(new IndexAttribute.BtreeClasses(classes));
+    }
+
     public AccessMethod method() {
         return attribute(IndexAttribute.Inverted.class) == null
                 ? AccessMethod.BTREE

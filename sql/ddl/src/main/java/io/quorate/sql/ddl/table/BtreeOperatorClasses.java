@@ -1,7 +1,5 @@
 package io.quorate.sql.ddl.table;
 
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
@@ -20,8 +18,10 @@ import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// Checks the operator classes of a btree's keys, and records those that are not the default.
+/// Checks the operator classes of a btree's keys, and records those that are not the default. A class that does not fit
+/// is only a warning, since release 0.3.0 accepted any.
 final class BtreeOperatorClasses {
     private static final Set<String> NEVER_DEFAULT =
             Set.of(
@@ -45,37 +45,44 @@ final class BtreeOperatorClasses {
         }
         List<BtreeClass> classes = new ArrayList<>();
         for (IndexElement element : statement.elements()) {
-            classes.add(classOf(element, keys.get(classes.size()).type()));
+            classes.add(classOf(element, keys.get(classes.size()).type(), session));
         }
-        return classes.stream().allMatch(BtreeClass.DEFAULT::equals)
-                        || !session.changes().allows(ClusterFeature.BTREE_CLASSES)
-                ? index
-                : index.with(new IndexAttribute.BtreeClasses(classes));
+        return session.changes().allows(ClusterFeature.BTREE_CLASSES)
+                ? index.withBtreeClasses(classes)
+                : index;
     }
 
-    /// Throws unless the recorded classes accept the types that a table's columns have now.
-    static void requireTypes(TableDescriptor table) {
-        for (IndexDescriptor index : table.secondary()) {
-            for (int key = 0; key < index.columnIds().size(); key++) {
-                if (!index.btreeClass(key).equals(BtreeClass.DEFAULT)) {
-                    requireAccepts(
-                            index.btreeClass(key).name(), table.columnsOf(index).get(key).type());
-                }
-            }
+    /// Drops the recorded classes that do not accept the types that the table's columns have now.
+    static IndexDescriptor retyped(
+            IndexDescriptor index, TableDescriptor table, DdlSession session) {
+        List<BtreeClass> classes = new ArrayList<>();
+        for (ColumnDescriptor key : table.columnsOf(index)) {
+            BtreeClass old = index.btreeClass(classes.size());
+            classes.add(
+                    old.equals(BtreeClass.DEFAULT) || fits(old.name(), key.type(), session)
+                            ? old
+                            : BtreeClass.DEFAULT);
         }
+        return index.withBtreeClasses(classes);
     }
 
-    private static BtreeClass classOf(IndexElement element, SqlType type) {
+    /// Drops all recorded classes, since the definition of a constraint cannot name any.
+    static IndexDescriptor forConstraint(IndexDescriptor index, DdlSession session) {
+        if (index.attribute(IndexAttribute.BtreeClasses.class) != null) {
+            session.warn(
+                    "42809", "index \"" + index.name() + "\" gets the default operator classes");
+        }
+        return index.withBtreeClasses(List.of());
+    }
+
+    private static BtreeClass classOf(IndexElement element, SqlType type, DdlSession session) {
         QualifiedName written = element.operatorClass();
-        if (written == null) {
+        if (written == null || !fits(written.last(), type, session)) {
             return BtreeClass.DEFAULT;
         }
         String name = written.last();
-        requireAccepts(name, type);
         if (!element.operatorClassOptions().isEmpty()) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_PARAMETER_VALUE,
-                    "operator class " + name + " has no options");
+            session.warn("22023", "operator class " + name + " has no options; they are ignored");
         }
         String usual = type.kind() == TypeKind.VARCHAR ? "text_ops" : type.name() + "_ops";
         return NEVER_DEFAULT.contains(name) || (type.kind().isString() && !name.equals(usual))
@@ -83,26 +90,36 @@ final class BtreeOperatorClasses {
                 : BtreeClass.DEFAULT;
     }
 
-    private static void requireAccepts(String name, SqlType type) {
-        boolean accepts =
+    /// Whether the class exists and accepts the type. Warns if not.
+    private static boolean fits(String name, SqlType type, DdlSession session) {
+        SqlType input = inputType(name);
+        Boolean accepts =
                 switch (name) {
                     case "array_ops" -> type.isArray();
                     case "enum_ops" -> type.kind() == TypeKind.ENUM;
                     case "range_ops" -> type.kind() == TypeKind.RANGE;
                     case "multirange_ops" -> type.kind() == TypeKind.MULTIRANGE;
                     case "record_ops", "record_image_ops" -> type.kind() == TypeKind.RECORD;
-                    default -> Casts.isBinaryCoercible(type, inputType(name));
+                    default -> input == null ? null : Casts.isBinaryCoercible(type, input);
                 };
+        if (accepts == null) {
+            session.warn(
+                    "42704",
+                    "operator class \"%s\" does not exist for access method \"btree\"; the default class is used"
+                            .formatted(name));
+            return false;
+        }
         if (!accepts) {
-            throw new QuorateException(
-                    ErrorCode.DATATYPE_MISMATCH,
-                    "operator class \"%s\" does not accept data type %s"
+            session.warn(
+                    "42804",
+                    "operator class \"%s\" does not accept data type %s; the default class is used"
                             .formatted(name, type.withTypmod(-1).format()));
         }
+        return accepts;
     }
 
-    /// The default class of a type is named after it.
-    private static SqlType inputType(String name) {
+    /// The default class of a type is named after it. Null for an unknown class.
+    private static @Nullable SqlType inputType(String name) {
         SqlType type =
                 Types.byNameWithExtensions(
                         switch (name) {
@@ -113,11 +130,6 @@ final class BtreeOperatorClasses {
                             case "btree_hstore_ops" -> "hstore";
                             default -> name.replaceFirst("_ops$", "");
                         });
-        if (type == null || !name.endsWith("_ops") || !Datums.isComparable(type)) {
-            throw new QuorateException(
-                    ErrorCode.UNDEFINED_OBJECT,
-                    "operator class \"" + name + "\" does not exist for access method \"btree\"");
-        }
-        return type;
+        return type != null && name.endsWith("_ops") && Datums.isComparable(type) ? type : null;
     }
 }

@@ -64,7 +64,7 @@ final class IndexAdoption {
             throw DdlErrors.unsupported(
                     "a deferrable constraint on an index that a foreign key uses", key.position());
         }
-        return index;
+        return BtreeOperatorClasses.forConstraint(index, session);
     }
 
     private static @Nullable String unfitState(
@@ -95,8 +95,7 @@ final class IndexAdoption {
             ColumnOrder usual =
                     ColumnOrder.of(table.columnsOf(index).get(i), schema.defaultLocale());
             if (own.options() != usual.options()
-                    || Collation.conflict(own.collation(), usual.collation())
-                    || !index.btreeClass(i).name().isEmpty()) {
+                    || Collation.conflict(own.collation(), usual.collation())) {
                 return "index "
                         + quoted
                         + " column number "

@@ -263,11 +263,11 @@ final class TypeChanges {
         }
         Schema schema = session.changes().known();
         ExclusionChanges.requireTypes(typed, schema);
-        BtreeOperatorClasses.requireTypes(typed);
         return typed.withSecondary(
                 typed.secondary().stream()
                         .map(index ->
                                 InvertedIndexes.retyped(index, before, typed, session.changes()))
+                        .map(index -> BtreeOperatorClasses.retyped(index, typed, session))
                         .toList());
     }
 
