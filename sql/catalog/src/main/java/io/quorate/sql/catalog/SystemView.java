@@ -11,6 +11,7 @@ import io.quorate.sql.type.TypedDatum;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -94,7 +95,9 @@ public record SystemView(
             LongFunction<UsageTotals> usage,
             long nowMicros,
             Supplier<List<String>> searchPath,
-            Supplier<SessionFormat> format) {}
+            Supplier<SessionFormat> format,
+            String application,
+            Consumer<String> warnings) {}
 
     /// A statement of the session, for `pg_prepared_statements`.
     ///

@@ -229,7 +229,9 @@ final class SessionParts implements AutoCloseable {
                     session.usage()::read,
                     session.transactions().clock().transactionMicros(),
                     session::searchPath,
-                    session::format);
+                    session::format,
+                    session.settings().require("application_name"),
+                    message -> session.warn("01000", message));
         };
     }
 

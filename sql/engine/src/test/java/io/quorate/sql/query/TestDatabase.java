@@ -165,7 +165,9 @@ final class TestDatabase {
                         _ -> UsageTotals.UNKNOWN,
                         0,
                         List::of,
-                        () -> SessionFormat.DEFAULT),
+                        () -> SessionFormat.DEFAULT,
+                        "",
+                        _ -> {}),
                 () -> hiddenRows++,
                 new Workspace(NodeMemory.ofHeap(1), files, 64 << 20),
                 null);

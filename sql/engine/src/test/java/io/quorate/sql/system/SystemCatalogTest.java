@@ -186,7 +186,9 @@ class SystemCatalogTest {
                         _ -> UsageTotals.UNKNOWN,
                         0,
                         () -> SEARCH_PATH,
-                        () -> SessionFormat.DEFAULT);
+                        () -> SessionFormat.DEFAULT,
+                        "",
+                        _ -> {});
         List<@Nullable Object[]> rows = new ArrayList<>();
         view.rows().apply(context).forEach(rows::add);
         return rows;

@@ -78,7 +78,9 @@ class NewerDumpsTest {
             assertThat(quorate.psql(SHOP, "-f", CONTENTS)).isEqualTo(original);
 
             assertThat(quorate.run("pg_dumpall", "--globals-only"))
-                    .contains("GRANT dump_made TO dump_admin");
+                    .contains(
+                            "GRANT dump_made TO dump_admin",
+                            "the dump omits options of a membership");
             assertThat(quorate.run("pg_dump", statistics, "--file=" + file, SHOP)).isEmpty();
             postgres.psql("postgres", "-c", "CREATE DATABASE back" + locale);
             postgres.psql("back", "-f", file);

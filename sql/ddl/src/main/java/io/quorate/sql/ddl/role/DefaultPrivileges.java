@@ -38,7 +38,7 @@ final class DefaultPrivileges {
                     case SCHEMA -> Kind.SCHEMA;
                     default -> Kind.FUNCTION;
                 };
-        Set<Right> rights = rights(grant, kind);
+        Set<Right> rights = rights(grant, kind, session);
         List<Long> grantees = GrantTargets.grantees(grant, session);
         List<Long> namespaces = namespaces(statement, kind, session);
         for (Name name :
@@ -96,10 +96,10 @@ final class DefaultPrivileges {
         return sorted(acl);
     }
 
-    private static Set<Right> rights(GrantRights grant, Kind kind) {
+    private static Set<Right> rights(GrantRights grant, Kind kind, DdlSession session) {
         Set<Right> rights =
                 grant.privileges().isEmpty()
-                        ? GrantTargets.all(grant, kind)
+                        ? GrantTargets.all(grant, kind, session)
                         : EnumSet.noneOf(Right.class);
         for (RoleStatement.Privilege privilege : grant.privileges()) {
             if (!privilege.columns().isEmpty()) {

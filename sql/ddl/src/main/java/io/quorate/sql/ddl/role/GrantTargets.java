@@ -50,7 +50,12 @@ final class GrantTargets {
     }
 
     /// What ALL PRIVILEGES means in a statement.
-    static Set<Right> all(GrantRights statement, Kind kind) {
+    static Set<Right> all(GrantRights statement, Kind kind, DdlSession session) {
+        if (kind == Kind.TABLE && !statement.revoke() && session.restoresNewerDump()) {
+            session.warn(
+                    "01007",
+                    "GRANT ALL does not include MAINTAIN, unlike in PostgreSQL 17 and later");
+        }
         return statement.revoke() ? kind.validRights() : kind.rights();
     }
 

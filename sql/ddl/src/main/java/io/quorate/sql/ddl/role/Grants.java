@@ -58,7 +58,7 @@ public final class Grants {
     /// The rights that the statement names, by column; 0 is the whole object.
     private Map<Integer, Set<Right>> wanted(Securable object, Schema schema) {
         if (statement.privileges().isEmpty()) {
-            return Map.of(0, GrantTargets.all(statement, object.kind()));
+            return Map.of(0, GrantTargets.all(statement, object.kind(), session));
         }
         Map<Integer, Set<Right>> wanted = new TreeMap<>();
         for (Privilege privilege : statement.privileges()) {

@@ -35,23 +35,16 @@ final class Memberships {
         }
     }
 
-    /// Null unless GRANTED BY names one. The statement is then about the grants of all grantors.
+    /// Null unless GRANTED BY names a role for which the session may act. The statement is then about the grants of all grantors.
     private static @Nullable Long grantor(@Nullable Name name, DdlSession session) {
-        if (name == null || !session.changes().allows(ClusterFeature.MEMBERSHIP_OPTIONS)) {
-            Roles.warnOfOtherGrantor(name, session);
-            return null;
+        if (name != null && session.changes().allows(ClusterFeature.MEMBERSHIP_OPTIONS)) {
+            long grantor = Roles.resolve(name, session).oid();
+            if (session.principal().hasPrivilegesOf(grantor)) {
+                return grantor;
+            }
         }
-        RoleDescriptor grantor = Roles.resolve(name, session);
-        if (!session.principal().hasPrivilegesOf(grantor.oid())) {
-            throw Principal.refusal(
-                            "permission denied to grant privileges as role \""
-                                    + grantor.name()
-                                    + "\"")
-                    .withDetail(
-                            "Only roles with privileges of role \"%s\" may grant privileges as this role."
-                                    .formatted(grantor.name()));
-        }
-        return grantor.oid();
+        Roles.warnOfOtherGrantor(name, session);
+        return null;
     }
 
     static void join(Name group, Name member, boolean admin, DdlSession session) {
@@ -142,12 +135,12 @@ final class Memberships {
             DdlSession session) {
         RoleDescriptor group = administered(groupName, session);
         RoleDescriptor member = Roles.changeable(memberName, session);
-        Predicate<Membership> isMeant = grantsOf(group, grantor);
-        if (member.memberships().stream().noneMatch(isMeant)) {
-            session.warn(
-                    "01000",
-                    relation(member, "is not a", group)
-                            + (grantor == null ? "" : " by that grantor"));
+        // A plain GRANT does not record who ran it, so an unknown grantor must not save the
+        // membership.
+        Predicate<Membership> isMeant =
+                grantsOf(group, holds(member, grantsOf(group, grantor)) ? grantor : null);
+        if (!holds(member, isMeant)) {
+            session.warn("01000", relation(member, "is not a", group));
             return;
         }
         RoleDescriptor changed =
@@ -160,16 +153,21 @@ final class Memberships {
                                                         ? withOptions(each, statement.options())
                                                         : each)
                                         .toList());
-        revoke(group, member, changed, statement.cascade(), session.changes());
+        revoke(group, member, changed, statement.cascade(), session);
+        if (statement.options().isEmpty() && holds(changed, grantsOf(group, null))) {
+            session.warn(
+                    "01006", relation(member, "remains a", group) + " through another grantor");
+        }
     }
 
-    /// Stores a member after a REVOKE. If it has lost its admin option, the grants in its name go too.
+    /// Stores a member after a REVOKE. If it has lost its admin option, CASCADE also revokes the grants in its name.
     private static void revoke(
             RoleDescriptor group,
             RoleDescriptor before,
             RoleDescriptor after,
             boolean cascade,
-            SchemaTransaction changes) {
+            DdlSession session) {
+        SchemaTransaction changes = session.changes();
         changes.put(after);
         if (!isAdmin(before, group)
                 || isAdmin(after, group)
@@ -179,13 +177,14 @@ final class Memberships {
         Predicate<Membership> depends = grantsOf(group, after.oid());
         for (RoleDescriptor holder : holders(depends, changes)) {
             if (!cascade) {
-                throw new QuorateException(
-                                ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
-                                "dependent privileges exist")
-                        .withHint("Use CASCADE to revoke them too.");
+                session.warn(
+                        "2BP01",
+                        "memberships in role \"%s\" that role \"%s\" granted remain"
+                                .formatted(group.name(), after.name()));
+                return;
             }
             RoleDescriptor current = RoleDirectory.require(changes.known(), holder.name());
-            revoke(group, current, without(current, depends), true, changes);
+            revoke(group, current, without(current, depends), true, session);
         }
     }
 
@@ -208,14 +207,16 @@ final class Memberships {
     }
 
     private static boolean isAdmin(RoleDescriptor member, RoleDescriptor group) {
-        return member.memberships().stream().anyMatch(grantsOf(group, null).and(Membership::admin));
+        return holds(member, grantsOf(group, null).and(Membership::admin));
+    }
+
+    private static boolean holds(RoleDescriptor member, Predicate<Membership> grants) {
+        return member.memberships().stream().anyMatch(grants);
     }
 
     private static List<RoleDescriptor> holders(
             Predicate<Membership> grants, SchemaTransaction changes) {
-        return changes.known().roles().stream()
-                .filter(each -> each.memberships().stream().anyMatch(grants))
-                .toList();
+        return changes.known().roles().stream().filter(each -> holds(each, grants)).toList();
     }
 
     private static RoleDescriptor without(RoleDescriptor member, Predicate<Membership> grants) {

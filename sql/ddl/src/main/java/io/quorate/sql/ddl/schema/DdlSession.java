@@ -157,6 +157,9 @@ public interface DdlSession {
 
     RandomSource random();
 
+    /// Whether the session seems to restore a dump of PostgreSQL 17 or later. This guess may only decide about warnings.
+    boolean restoresNewerDump();
+
     /// Sends a WARNING.
     void warn(String sqlState, String message);
 

@@ -75,6 +75,7 @@ public final class Settings {
     private final Map<String, String> onCommit = new LinkedHashMap<>();
 
     private long version;
+    private boolean hasSetTransactionTimeout;
     private BooleanSupplier isSuperuser = () -> false;
     private UnaryOperator<String> qualifyConfiguration = name -> name;
 
@@ -220,6 +221,11 @@ public final class Settings {
         return true;
     }
 
+    /// Whether the session has set what the dumps of PostgreSQL 17 and later begin with.
+    public boolean suggestNewerDump() {
+        return hasSetTransactionTimeout && require("check_function_bodies").equals("off");
+    }
+
     /// Whether the setting tunes a mechanism that only PostgreSQL has.
     public boolean onlyTunes(String name) {
         SettingDefinition definition = definitions.get(key(name));
@@ -280,6 +286,7 @@ public final class Settings {
         } else {
             authorizeReset(name);
         }
+        hasSetTransactionTimeout |= key.equals("transaction_timeout");
         String accepted = value == null ? resetValue(key) : accept(definition, value);
         if (value != null && key.equals(Configuration.DEFAULT_SETTING)) {
             accepted = qualifyConfiguration.apply(accepted);

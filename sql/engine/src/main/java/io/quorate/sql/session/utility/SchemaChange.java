@@ -529,6 +529,11 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     @Override
+    public boolean restoresNewerDump() {
+        return session.settings().suggestNewerDump();
+    }
+
+    @Override
     public void warn(String sqlState, String message) {
         session.warn(sqlState, message);
     }

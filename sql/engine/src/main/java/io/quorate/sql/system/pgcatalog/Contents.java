@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +49,18 @@ public final class Contents {
 
     /// Rows that follow from the schema alone; they are kept until another schema is asked for.
     public void ofSchema(String schemaName, String relation, OfSchema content) {
-        put(
-                schemaName,
-                relation,
-                shape -> new KeptRows<>(shape, SystemContext::schema, content::fill)::rows);
+        ofSchema(schemaName, relation, content, _ -> {});
+    }
+
+    /// @param onRead runs at each scan, also if the rows are kept
+    void ofSchema(
+            String schemaName, String relation, OfSchema content, Consumer<SystemContext> onRead) {
+        Function<SystemContext, Schema> schemaOf =
+                context -> {
+                    onRead.accept(context);
+                    return context.schema();
+                };
+        put(schemaName, relation, shape -> new KeptRows<>(shape, schemaOf, content::fill)::rows);
     }
 
     /// Rows that are kept until the schema, or the reader's search path or formats, differ.

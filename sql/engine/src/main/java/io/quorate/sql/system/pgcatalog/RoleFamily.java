@@ -8,8 +8,11 @@ import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
+import io.quorate.sql.catalog.RoleDescriptor.Membership;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
+import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.SessionFormat;
@@ -20,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The roles, and what each may do.
@@ -38,7 +43,11 @@ public final class RoleFamily {
                 (context, rows) ->
                         users(context.privileges(), rows, Principal.of(context).isSuperuser()));
         contents.ofSchema(PG_CATALOG, "pg_group", RoleFamily::groups);
-        contents.ofSchema(PG_CATALOG, "pg_auth_members", RoleFamily::members);
+        contents.ofSchema(
+                PG_CATALOG,
+                "pg_auth_members",
+                RoleFamily::members,
+                RoleFamily::warnOfUndumpedOptions);
         contents.ofSchema(PG_CATALOG, "pg_default_acl", RoleFamily::defaultRights);
     }
 
@@ -114,7 +123,7 @@ public final class RoleFamily {
 
     private static void members(Schema schema, RowSet rows) {
         for (RoleDescriptor member : RoleDirectory.all(schema)) {
-            for (RoleDescriptor.Membership each : member.memberships()) {
+            for (Membership each : member.memberships()) {
                 rows.row()
                         .set("roleid", each.role())
                         .set("member", member.oid())
@@ -127,6 +136,38 @@ public final class RoleFamily {
                         .set("set_option", each.maySet())
                         .set("admin_option", each.admin());
             }
+        }
+    }
+
+    /// `pg_dumpall` does not read INHERIT and SET from a server of version 15, so a restore could widen a membership.
+    private static void warnOfUndumpedOptions(SystemContext context) {
+        if (!context.application().equals("pg_dumpall")) {
+            return;
+        }
+        for (RoleDescriptor member : context.schema().roles()) {
+            Map<Long, List<Membership>> byGroup =
+                    member.memberships().stream()
+                            .collect(
+                                    Collectors.groupingBy(
+                                            Membership::role, TreeMap::new, Collectors.toList()));
+            byGroup.forEach((group, grants) -> {
+                boolean inherits = grants.stream().anyMatch(member::inherits);
+                boolean maySet = grants.stream().anyMatch(Membership::maySet);
+                if (inherits != member.has(Attribute.INHERIT) || !maySet) {
+                    String repair =
+                            "GRANT %s TO %s WITH INHERIT %B, SET %B;"
+                                    .formatted(
+                                            Identifiers.quote(
+                                                    RoleDirectory.name(context.schema(), group)),
+                                            Identifiers.quote(member.name()),
+                                            inherits,
+                                            maySet);
+                    context.warnings()
+                            .accept(
+                                    "the dump omits options of a membership; after restoring it, run: "
+                                            + repair);
+                }
+            });
         }
     }
 
