@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// records are alike. It passes through subqueries and views while binding, and has no effect on execution.
 ///
 /// @param domain its oid, or that of its array type; 0 for none
-/// @param fields of an anonymous record; empty if they are not known
+/// @param fields of an anonymous record, or of the elements of an array of them; empty if they are not known
 /// @param hidesLocale whether fields that are not known may have an ICU collation, so that the value cannot be ordered
 public record DeclaredType(
         long domain, List<OutputColumn> fields, Derivation collation, boolean hidesLocale) {

@@ -65,7 +65,7 @@ public record BodyType(
     }
 
     public static BodyType of(OutputColumn column) {
-        return column.declared().fields().isEmpty()
+        return column.declared().fields().isEmpty() || column.type().isArray()
                 ? of(column.type(), column.declared().domain())
                         .under(column.declared().collation().result())
                 : new BodyType(column.type(), 0, column.declared().fields());

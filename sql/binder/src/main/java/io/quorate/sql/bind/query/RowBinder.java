@@ -138,7 +138,8 @@ final class RowBinder {
     /// 42809 for a value that is no record, or one whose fields are not known.
     static List<OutputColumn> fieldsOf(
             Expr record, DeclaredType declared, Binding binding, int position) {
-        if (RowTypes.fieldsOf(record.type()) == null && declared.fields().isEmpty()) {
+        if (record.type().isArray()
+                || (RowTypes.fieldsOf(record.type()) == null && declared.fields().isEmpty())) {
             throw Errors.error(
                     ErrorCode.WRONG_OBJECT_TYPE,
                     record.type().sameTypeAs(SqlType.RECORD)

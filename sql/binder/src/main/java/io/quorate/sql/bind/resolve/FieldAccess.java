@@ -28,7 +28,7 @@ public final class FieldAccess {
 
     /// Also for an anonymous record that was made elsewhere, whose fields only its declared type tells.
     public static Expr of(Expr value, DeclaredType declared, String name, int position) {
-        if (value instanceof Expr.Row || declared.fields().isEmpty()) {
+        if (value instanceof Expr.Row || value.type().isArray() || declared.fields().isEmpty()) {
             return of(value, name, position);
         }
         List<String> names = declared.fields().stream().map(OutputColumn::name).toList();

@@ -1,6 +1,7 @@
 package io.quorate.sql.bind.resolve;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
@@ -227,9 +228,17 @@ public final class SearchAndCycle {
             values.add(binder.apply(row, expression));
             columns.add(
                     OutputColumn.computed(each.name().text(), values.getLast().type())
-                            .withDeclared(binding.declaredType(expression)));
+                            .withDeclared(declaredType(expression)));
         }
         return new BoundRel(new Rel.Project(input.rel(), values), columns);
+    }
+
+    /// A path declares the fields of its rows, whose collations an array would otherwise hide.
+    private DeclaredType declaredType(Expression value) {
+        DeclaredType own = binding.declaredType(value);
+        return own.hidesLocale() && value instanceof Compound.ArrayConstructor path
+                ? binding.declaredType(path.elements().getFirst())
+                : own;
     }
 
     private Scope over(BoundRel input) {
