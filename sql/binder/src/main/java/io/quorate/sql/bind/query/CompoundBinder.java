@@ -181,12 +181,11 @@ final class CompoundBinder {
             coercions.add(
                     OperatorBinder.operandCoercion(
                             value.type(), equality.argumentTypes().get(0), position));
-            candidates.add(
-                    coercer.toArgument(candidate, equality.argumentTypes().get(1), position));
+            candidates.add(operators.argument(equality, 1, candidate, position));
         }
         List<Expr> results = common(caseResults(expression), "CASE");
         List<Expr> children = alternating(candidates, results);
-        children.addFirst(value);
+        children.addFirst(operators.caseOperand(value, equalities, operand.position()));
         return new Expr.CaseOf(equalities, coercions, children, typeOf(results));
     }
 
@@ -218,8 +217,8 @@ final class CompoundBinder {
         Callee equality = operators.equality(left, right, "NULLIF", position);
         return new Expr.NullIf(
                 equality,
-                coercer.toArgument(left, equality.argumentTypes().get(0), position),
-                coercer.toArgument(right, equality.argumentTypes().get(1), position));
+                operators.argument(equality, 0, left, position),
+                operators.argument(equality, 1, right, position));
     }
 
     private Expr array(Compound.ArrayConstructor array) {

@@ -8,6 +8,7 @@ import io.quorate.sql.algebra.Expr.SubqueryKind;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.PolymorphicDomains;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.CollatedComparisons;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.resolve.OperatorBinder.Operand;
 import io.quorate.sql.bind.scope.Binding;
@@ -103,10 +104,11 @@ final class ConditionBinder {
             return new Expr.IsNull(right, !condition.negated());
         }
         Callee equality = operators.equality(left, right, "IS DISTINCT FROM", condition.position());
-        List<Expr> sides =
-                coercer.toArguments(
-                        List.of(left, right), equality.argumentTypes(), condition.position());
-        return new Expr.IsDistinct(equality, sides.get(0), sides.get(1), condition.negated());
+        return new Expr.IsDistinct(
+                equality,
+                operators.argument(equality, 0, left, condition.position()),
+                operators.argument(equality, 1, right, condition.position()),
+                condition.negated());
     }
 
     private Expr isJson(Condition.IsJson condition) {
@@ -272,7 +274,9 @@ final class ConditionBinder {
             return inByUserOperator(list, operand, values, common);
         }
         // A single value is compared as by `=`, which does not round it to `real`.
-        if (common == null || (values.size() == 1 && common.kind() == TypeKind.FLOAT4)) {
+        if (common == null
+                || (values.size() == 1 && common.kind() == TypeKind.FLOAT4)
+                || new CollatedComparisons(binding, position).mixesEqualities(list, common)) {
             binding.repeat(operandSize, values.size() - 1, position);
             return inMixedList(operand, values, list.negated(), position);
         }
@@ -467,12 +471,12 @@ final class ConditionBinder {
                     "op ANY/ALL (array) requires operator to yield boolean",
                     position);
         }
-        SqlType wanted = SqlType.arrayOf(callee.argumentTypes().get(1));
+
         return new Expr.QuantifiedArray(
                 callee,
                 quantified.quantifier() == Condition.Quantifier.ALL,
-                coercer.toArgument(left, callee.argumentTypes().get(0), position),
-                wanted == null ? array : coercer.toArgument(array, wanted, position));
+                operators.argument(callee, 0, left, position),
+                operators.rightArguments(callee, array, position));
     }
 
     /// `(start, end) OVERLAPS (start, length)` is a call of the function with that name.

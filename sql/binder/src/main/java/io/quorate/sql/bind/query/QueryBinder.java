@@ -161,7 +161,6 @@ public final class QueryBinder {
         OperatorBinder operators = around.operators();
         List<Callee> comparisons = new ArrayList<>();
         List<Expr> operands = new ArrayList<>();
-        List<SqlType> columnTypes = new ArrayList<>();
         for (int i = 0; i < left.size(); i++) {
             OutputColumn column = bound.columns().get(i);
             Callee resolved =
@@ -175,12 +174,11 @@ public final class QueryBinder {
             }
             OperatorBinder.requireBoolean(resolved.resultType(), position);
             comparisons.add(resolved);
-            operands.add(
-                    coercer.toArgument(left.get(i), resolved.argumentTypes().get(0), position));
-            columnTypes.add(resolved.argumentTypes().get(1));
+            operands.add(operators.argument(resolved, 0, left.get(i), position));
         }
         BoundRel coerced =
-                bound.coerced(i -> expr -> coercer.toArgument(expr, columnTypes.get(i), position));
+                bound.coerced(
+                        i -> expr -> operators.argument(comparisons.get(i), 1, expr, position));
         List<Expr> arguments = closure.argumentsOf(coerced.rel());
         return new Expr.Subquery(
                 kind,

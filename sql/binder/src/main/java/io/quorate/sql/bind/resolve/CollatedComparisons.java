@@ -13,6 +13,7 @@ import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.SetFunctions;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
@@ -141,11 +142,42 @@ public final class CollatedComparisons {
                     : eachPart(bound, (part, i) -> rows(part, row, list.values().get(i)));
         }
         DeclaredType operand = binding.declaredType(list.operand());
-        DeclaredType values =
-                DeclaredType.common(
-                        list.values().stream().map(binding::declaredType).toList(),
-                        binding.context().schema());
-        return eachPart(bound, (part, _) -> operator(part, operand, values));
+        List<DeclaredType> values = list.values().stream().map(binding::declaredType).toList();
+        Schema schema = binding.context().schema();
+        if (!(bound instanceof Expr.And || bound instanceof Expr.Or)
+                || bound.children().size() != values.size()) {
+            DeclaredType common = DeclaredType.common(values, schema);
+            return eachPart(bound, (part, _) -> operator(part, operand, common));
+        }
+        // Only the values that read no column share a collation.
+        List<DeclaredType> fixed =
+                IntStream.range(0, values.size())
+                        .filter(i -> hasFixedRight(bound.children().get(i)))
+                        .mapToObj(values::get)
+                        .toList();
+        DeclaredType shared =
+                fixed.isEmpty() ? DeclaredType.PLAIN : DeclaredType.common(fixed, schema);
+        return eachPart(
+                bound,
+                (part, i) -> operator(part, operand, hasFixedRight(part) ? shared : values.get(i)));
+    }
+
+    private static boolean hasFixedRight(Expr comparison) {
+        return comparison.children().size() == 2
+                && Exprs.slots(comparison.children().getLast()).isEmpty();
+    }
+
+    /// Whether the values of an IN list may disagree on what is equal, so that each needs a comparison of its own.
+    public boolean mixesEqualities(Condition.InList list, SqlType type) {
+        if (!binding.hasCollations()) {
+            return false;
+        }
+        Schema schema = binding.context().schema();
+        List<DeclaredType> values =
+                list.values().stream().map(binding::declaredType).distinct().toList();
+        return values.size() > 1
+                && (binding.declaredType(list.operand()).isNondeterministic(type, schema)
+                        || values.stream().anyMatch(each -> each.isNondeterministic(type, schema)));
     }
 
     /// Maps the operands of an AND or OR, or else the condition itself.

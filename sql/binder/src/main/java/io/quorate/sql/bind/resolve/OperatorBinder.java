@@ -5,12 +5,15 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.PolymorphicDomains;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.function.ResolvedOperator;
@@ -51,6 +54,9 @@ public final class OperatorBinder {
                 List<Expr> operands,
                 @Nullable Expression site,
                 int position);
+
+        /// Adds the checks of a domain, or of the array type of one.
+        Expr checked(Expr value, long declared);
     }
 
     /// The type of an operand, with its domain and collation.
@@ -132,6 +138,59 @@ public final class OperatorBinder {
                     position);
         }
         return equality;
+    }
+
+    /// Converts an operand for a [resolved][#resolve] operator, and checks the domain of its parameter.
+    public Expr argument(Callee operator, int index, Expr value, int position) {
+        return inDomain(
+                coercer.toArgument(value, operator.argumentTypes().get(index), position),
+                domainOf(operator, index),
+                position);
+    }
+
+    /// As [#argument], for the array after ANY or ALL.
+    public Expr rightArguments(Callee operator, Expr array, int position) {
+        SqlType wanted = SqlType.arrayOf(operator.argumentTypes().get(1));
+        return wanted == null
+                ? array
+                : inDomain(
+                        coercer.toArgument(array, wanted, position),
+                        PolymorphicDomains.arrayOf(
+                                domainOf(operator, 1), binding.context().schema()),
+                        position);
+    }
+
+    /// Checks the domain that the branches want. The operand is evaluated once, so they must agree on it.
+    public Expr caseOperand(Expr value, List<Callee> equalities, int position) {
+        long own = operand(value).declared().domain();
+        List<Long> domains = equalities.stream().map(each -> domainOf(each, 0)).distinct().toList();
+        if (domains.stream().allMatch(domain -> domain == 0 || domain == own)) {
+            return value;
+        }
+        if (domains.size() > 1
+                || !value.type().sameTypeAs(equalities.getFirst().argumentTypes().getFirst())) {
+            throw Errors.unsupported(
+                            "an implicit cast of the operand of CASE to a domain", position)
+                    .withHint("Cast the operand explicitly.");
+        }
+        return inDomain(value, domains.getFirst(), position);
+    }
+
+    private long domainOf(Callee operator, int index) {
+        Schema schema = binding.context().schema();
+        RoutineDescriptor function =
+                operator.isUserDefined() ? schema.routine(operator.oid()) : null;
+        return function == null
+                ? 0
+                : DeclaredDomains.oidOf(function.inputTypes().get(index), schema);
+    }
+
+    private Expr inDomain(Expr value, long domain, int position) {
+        if (domain == 0 || routines == null || operand(value).declared().domain() == domain) {
+            return value;
+        }
+        SqlType base = RoutineTypes.of(domain, binding.context().schema());
+        return routines.checked(coercer.to(value, base, CastContext.ASSIGNMENT, position), domain);
     }
 
     public Operand operand(Expr value) {

@@ -228,6 +228,9 @@ public final class ExpressionCompiler {
         return (frame, row) -> {
             Object value = left.evaluate(frame, row);
             Object other = right.evaluateBeside(value, frame, row);
+            if (value == null || other == null) {
+                return value;
+            }
             Object equal = equality.call(frame.call(), new Object[] {value, other});
             return Boolean.TRUE.equals(equal) ? null : value;
         };
