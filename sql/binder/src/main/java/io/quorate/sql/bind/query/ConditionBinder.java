@@ -11,6 +11,7 @@ import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollatedComparisons;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.resolve.OperatorBinder.Operand;
+import io.quorate.sql.bind.resolve.RowKeyOperands;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.function.ResolvedFunction;
@@ -265,7 +266,10 @@ final class ConditionBinder {
         long before = binding.expressions();
         Expr operand = expressions.bind(list.operand());
         long operandSize = binding.expressions() - before;
-        List<Expr> values = expressions.bindAll(list.values());
+        List<Expr> values =
+                expressions.bindAll(list.values()).stream()
+                        .map(value -> RowKeyOperands.beside(operand, value, binding, position))
+                        .toList();
         List<SqlType> types = new ArrayList<>(List.of(operand.type()));
         values.forEach(value -> types.add(value.type()));
         SqlType common = CommonType.selectOrNull(types, coercer.rules());

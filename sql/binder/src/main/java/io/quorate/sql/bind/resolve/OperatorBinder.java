@@ -102,7 +102,10 @@ public final class OperatorBinder {
     }
 
     public Expr infix(OperatorName name, Expr left, Expr right, int position) {
-        return call(name, List.of(left, right), List.of(operand(left), operand(right)), position);
+        Expr first = RowKeyOperands.beside(right, left, binding, position);
+        Expr second = RowKeyOperands.beside(left, right, binding, position);
+        return call(
+                name, List.of(first, second), List.of(operand(first), operand(second)), position);
     }
 
     public Expr prefix(OperatorName name, Expr value, int position) {

@@ -56,7 +56,7 @@ final class SessionPositionsTest {
                 rows.stream().map(row -> TypeText.encode(SqlType.TID, row, format)).toList();
         assertThat(texts.stream().map(text -> TypeText.decode(SqlType.TID, text, format)))
                 .isEqualTo(rows);
-        assertThat(texts.getFirst()).startsWith("(");
+        assertThat(texts.getFirst()).endsWith(",1)");
         assertThat(TypeText.decode(SqlType.TID, texts.getLast(), SessionFormat.DEFAULT))
                 .isEqualTo(rows.getLast());
 

@@ -16,11 +16,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The forms of [Tids]. A client sees a row's `tid` as the position that its session assigns. Without one it sees the long
-/// form, which is all its bytes.
+/// form, which is all its bytes after a parenthesis, so that a bare key is not mistaken for it.
 final class TidForm extends ValueForm<ByteSlice> {
     private static final Pattern POSITION =
             Pattern.compile("\\s*\\(\\s*(\\d{1,10}),\\s*(\\d{1,5})\\)\\s*");
-    private static final Pattern LONG_FORM = Pattern.compile("\\\\x\\p{XDigit}+");
+    private static final Pattern LONG_FORM = Pattern.compile("\\(\\p{XDigit}+\\)");
+    private static final String KEY_HINT = "Compare the key of a row with ctid::bytea.";
     private static final int POSITION_BYTES = 6;
     private static final long BLOCK_MAX = 0xffff_ffffL;
 
@@ -39,12 +40,13 @@ final class TidForm extends ValueForm<ByteSlice> {
                 return resolve(new Position(block, offset), session);
             }
         } else if (text.length() % 2 == 0 && LONG_FORM.matcher(text).matches()) {
-            ByteSlice bytes = ByteSlice.wrap(HexFormat.of().parseHex(text, 2, text.length()));
+            ByteSlice bytes = ByteSlice.wrap(HexFormat.of().parseHex(text, 1, text.length() - 1));
             if (isLongForm(bytes)) {
                 return bytes;
             }
         }
-        throw TypeErrors.invalidSyntax(SqlType.TID, text);
+        QuorateException invalid = TypeErrors.invalidSyntax(SqlType.TID, text);
+        throw text.startsWith("\\x") ? invalid.withHint(KEY_HINT) : invalid;
     }
 
     @Override
@@ -56,14 +58,14 @@ final class TidForm extends ValueForm<ByteSlice> {
     public String format(ByteSlice value, SessionFormat session) {
         Position position = positionOf(value, session);
         return position == null
-                ? "\\x" + HexFormat.of().formatHex(value.toByteArray())
+                ? "(" + HexFormat.of().formatHex(value.toByteArray()) + ")"
                 : position.toString();
     }
 
     @Override
     public void send(ByteSlice value, ByteWriter out, SessionFormat session) {
         Position position = positionOf(value, session);
-        out.putRaw(position == null ? value : encode(position));
+        out.putRaw(position == null ? Tids.POSITION_MARK.concat(value) : encode(position));
     }
 
     @Override
@@ -72,10 +74,10 @@ final class TidForm extends ValueForm<ByteSlice> {
         if (bytes.length() == POSITION_BYTES) {
             return resolve(decode(bytes), session);
         }
-        if (!isLongForm(bytes)) {
-            throw TypeErrors.invalidBinary("invalid external tid value");
+        if (!bytes.startsWith(Tids.POSITION_MARK) || !isLongForm(bytes.slice(1))) {
+            throw TypeErrors.invalidBinary("invalid external tid value").withHint(KEY_HINT);
         }
-        return bytes;
+        return bytes.slice(1);
     }
 
     @Override

@@ -4,6 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.type.SessionFormat;
+import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /// The values of `tid`, as bytes. One that names a row version is the row's key and a checksum of its stored value. Any other
@@ -35,6 +37,18 @@ public final class Tids {
     /// The key of the row. A plain position stays as it is.
     public static ByteSlice keyOf(ByteSlice tid) {
         return isPosition(tid) ? tid : tid.slice(0, tid.length() - Integer.BYTES);
+    }
+
+    /// The key for bytes that a client compares with `ctid`: a key, or the text of a `tid` that its driver has read as bytes.
+    public static ByteSlice keyFromClient(ByteSlice bytes, SessionFormat session) {
+        if (!bytes.startsWith(POSITION_MARK)) {
+            return bytes;
+        }
+        ByteSlice tid =
+                new TidForm()
+                        .parse(new String(bytes.toByteArray(), StandardCharsets.UTF_8), session);
+        requireRow(tid);
+        return keyOf(tid);
     }
 
     /// The order of the comparison operators, which [refuse][#requireRow] a row beside a plain position.
