@@ -151,7 +151,8 @@ public final class SqlSession
                         parts.statements(),
                         parts.functions().sequences(),
                         services.schemas().leases(),
-                        cursors::hasAtMostOne);
+                        cursors::hasAtMostOne,
+                        cursors.moves()::isWatched);
         transactions.completion().addListener(forwarder);
         transactions.completion().addListener(new UsageListener());
         dispatcher =

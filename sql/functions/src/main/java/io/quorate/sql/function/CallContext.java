@@ -103,6 +103,9 @@ public interface CallContext {
         throw TypeErrors.unsupported("a function on large objects cannot be called here");
     }
 
+    /// Tells open cursors that a row has left its key. Unless it was deleted, a second call follows when it has `newKey`.
+    default void noteRowMove(ByteSlice key, @Nullable ByteSlice newKey) {}
+
     LockCalls locks();
 
     CatalogLookup catalog();

@@ -19,6 +19,7 @@ import io.quorate.sql.session.service.Workspaces;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionBlock;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -92,8 +93,14 @@ public final class SessionBodies implements Bodies {
     }
 
     @Override
-    public @Nullable ByteSlice currentRowKey(String cursor, long tableOid, Schema schema) {
-        return sessionCursors.currentRowKey(cursor, tableOid, schema);
+    public @Nullable ByteSlice currentRowKey(
+            String cursor, long tableOid, Schema schema, InternalTransaction transaction) {
+        return sessionCursors.currentRowKey(cursor, tableOid, schema, transaction);
+    }
+
+    @Override
+    public void noteRowMove(ByteSlice key, @Nullable ByteSlice newKey) {
+        sessionCursors.moves().add(key, newKey);
     }
 
     @Override

@@ -90,6 +90,7 @@ public final class Forwarder implements TransactionListener {
     private final SchemaLeases leases;
 
     private final BooleanSupplier hasOnePortal;
+    private final BooleanSupplier hasUpdatableCursor;
     private final Requests requests;
     private final WholeForwarder wholes;
     private final LeafForwarder leaves;
@@ -120,18 +121,21 @@ public final class Forwarder implements TransactionListener {
     private record Ahead(String source, ForwardedResult result) {}
 
     /// @param hasOnePortal whether no other portal is open, which could read between the statements of a pipeline
+    /// @param hasUpdatableCursor whether a cursor is open that must learn of deleted and moved rows
     public Forwarder(
             ForwardingNode node,
             RowStatements statements,
             SessionSequences sequences,
             SchemaLeases leases,
-            BooleanSupplier hasOnePortal) {
+            BooleanSupplier hasOnePortal,
+            BooleanSupplier hasUpdatableCursor) {
         this.node = node;
         this.statements = statements;
         this.sequences = sequences;
         this.leases = leases;
 
         this.hasOnePortal = hasOnePortal;
+        this.hasUpdatableCursor = hasUpdatableCursor;
         session = statements.session();
         active = session.transactions().active();
         block = session.transactions().block();
@@ -230,6 +234,7 @@ public final class Forwarder implements TransactionListener {
         Home home = statement.isAt(self) ? null : statement.home();
         if ((home == null && !(looksAhead && usesTables(statement)))
                 || !starter.mayForward(schema)
+                || hasUpdatableCursor.getAsBoolean()
                 || !requests.canDescribeSession()
                 || !node.env().allows(Shortcut.FORWARD)) {
             return null;

@@ -22,8 +22,11 @@ import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.TransactionListener;
+import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.txn.api.Isolation;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,6 +44,7 @@ public final class Cursors implements PortalOwner, TransactionListener {
     private final SessionClock clock;
     private final SessionMemory memory;
     private final Workspaces workspaces;
+    private final RowMoves moves;
     private final Map<String, Entry> open = new TreeMap<>();
 
     private enum Lifetime {
@@ -61,6 +65,15 @@ public final class Cursors implements PortalOwner, TransactionListener {
         clock = transactions.clock();
         this.memory = memory;
         this.workspaces = workspaces;
+        moves = new RowMoves(memory.state());
+        transactions
+                .undo()
+                .register(EnumSet.allOf(UndoLog.Scope.class), moves::now, moves::rollbackTo);
+    }
+
+    @Override
+    public RowMoves moves() {
+        return moves;
     }
 
     /// Closes the portal and throws if there is no memory for it.
@@ -76,6 +89,9 @@ public final class Cursors implements PortalOwner, TransactionListener {
                         hold ? Lifetime.SESSION_IF_COMMITTED : Lifetime.TRANSACTION,
                         savepoints,
                         charge(portal, parameterBytes)));
+        if (portal instanceof DeclaredCursor cursor) {
+            cursor.watchMoves();
+        }
     }
 
     private Charge charge(NamedPortal portal, long parameterBytes) {
@@ -139,7 +155,8 @@ public final class Cursors implements PortalOwner, TransactionListener {
     }
 
     /// See [io.quorate.sql.function.CallContext#currentRowKey].
-    public @Nullable ByteSlice currentRowKey(String name, long tableOid, Schema schema) {
+    public @Nullable ByteSlice currentRowKey(
+            String name, long tableOid, Schema schema, InternalTransaction transaction) {
         NamedPortal portal = require(name);
         if (Check.present(open.get(name), "it was found").lifetime() == Lifetime.SESSION) {
             throw portal.invalidState("is held from a previous transaction");
@@ -148,7 +165,9 @@ public final class Cursors implements PortalOwner, TransactionListener {
             throw portal.invalidState("was not opened by DECLARE or OPEN");
         }
         return cursor.currentRowKey(
-                Check.present(schema.relation(tableOid), "it is being changed"), schema);
+                Check.present(schema.relation(tableOid), "it is being changed"),
+                schema,
+                transaction);
     }
 
     /// For `pg_cursors`, without the unnamed portal.
@@ -187,6 +206,7 @@ public final class Cursors implements PortalOwner, TransactionListener {
             if (entry.lifetime() == Lifetime.SESSION_IF_COMMITTED
                     && entry.portal() instanceof DeclaredCursor cursor) {
                 cursor.materialize();
+                cursor.unwatchMoves();
             }
         }
     }

@@ -2,6 +2,8 @@ package io.quorate.sql.session.portal;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
@@ -13,8 +15,12 @@ import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.UtilityStatement.Fetch;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.type.Types;
 import io.quorate.sql.type.value.Tids;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -40,6 +46,9 @@ public final class DeclaredCursor extends NamedPortal {
     private long computed;
     private boolean exhausted;
     private boolean failed;
+
+    /// The time in [RowMoves] at which it was opened; -1 unless it is updatable.
+    private long watchesSince = -1;
 
     /// The row at `position`, if there is one.
     private @Nullable Object @Nullable [] current;
@@ -84,6 +93,7 @@ public final class DeclaredCursor extends NamedPortal {
 
     @Override
     void release() {
+        unwatchMoves();
         source.close();
         owner.closeWorkspace(workspace);
     }
@@ -95,8 +105,24 @@ public final class DeclaredCursor extends NamedPortal {
         }
     }
 
+    void watchMoves() {
+        if (source instanceof RowPortal portal
+                && portal.plan().physical().columns().size() > columns().size()) {
+            watchesSince = owner.moves().now();
+            owner.moves().watch();
+        }
+    }
+
+    void unwatchMoves() {
+        if (watchesSince >= 0) {
+            watchesSince = -1;
+            owner.moves().unwatch();
+        }
+    }
+
     /// The key of the table's current row, from the [columns][CursorRows] that follow the visible ones.
-    @Nullable ByteSlice currentRowKey(Relation table, Schema schema) {
+    @Nullable ByteSlice currentRowKey(
+            Relation table, Schema schema, InternalTransaction transaction) {
         if (!(source instanceof RowPortal portal
                 && ((StatementHandle) statement()).statement() instanceof Query query)) {
             throw invalidState("is not a SELECT query");
@@ -121,7 +147,52 @@ public final class DeclaredCursor extends NamedPortal {
         if (current == null) {
             throw invalidState("is not positioned on a row");
         }
-        return current[slots[0]] instanceof ByteSlice tid ? Tids.keyOf(tid) : null;
+        if (!(current[slots[0]] instanceof ByteSlice tid)) {
+            return null;
+        }
+        ByteSlice key = Tids.keyOf(tid);
+        TableDescriptor scanned = schema.table(all.get(slots[0]).tableOid());
+        if (scanned != null
+                && Hierarchy.tree(scanned, schema).stream()
+                        .noneMatch(
+                                member -> Keys.ofIndex(member, member.primary()).contains(key))) {
+            throw invalidState("was opened before table \"" + table.name() + "\" was rewritten");
+        }
+        return presentKey(tid, !query.locking().isEmpty(), transaction);
+    }
+
+    /// The key that a fetched row has now, or null if this transaction has deleted it. Throws if another row may have taken the key.
+    private @Nullable ByteSlice presentKey(
+            ByteSlice tid, boolean isLocked, InternalTransaction transaction) {
+        ByteSlice key = Tids.keyOf(tid);
+        boolean knowsMoves = owner.moves().isCompleteSince(watchesSince);
+        if (knowsMoves) {
+            ByteSlice present = owner.moves().follow(key, watchesSince);
+            if (isLocked || !key.equals(present)) {
+                return present;
+            }
+        }
+        ByteSlice value = transaction.beforeStatement(() -> transaction.get(key));
+        if (value != null && Tids.ofRow(key, value).equals(tid)) {
+            return key;
+        }
+        if (!knowsMoves) {
+            throw new QuorateException(
+                            ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+                            "too many rows were deleted or moved for cursor \""
+                                    + name()
+                                    + "\" to follow its changed row")
+                    .withHint("Change the row by its primary key.");
+        }
+        if (value != null
+                && RowVersions.writerOf(value) == Types.xid(transaction.start().value())) {
+            return key;
+        }
+        throw new QuorateException(
+                        ErrorCode.SERIALIZATION_FAILURE,
+                        "could not serialize access due to concurrent update")
+                .withDetail("The row has changed since cursor \"" + name() + "\" read it.")
+                .withHint("Declare the cursor FOR UPDATE.");
     }
 
     /// Whether the table is the scanned one, or one of its partitions or inheritors.

@@ -20,6 +20,8 @@ public interface PortalOwner {
     /// Microseconds since 2000-01-01 UTC.
     long clockMicros();
 
+    RowMoves moves();
+
     Workspace openWorkspace();
 
     void closeWorkspace(@Nullable Workspace workspace);

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.nested.BodyRunner;
+import io.quorate.txn.internal.InternalTransaction;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the bodies of a session's routines.
@@ -21,5 +22,9 @@ public interface Bodies {
     void requireSessionTransaction();
 
     /// See [io.quorate.sql.function.CallContext#currentRowKey].
-    @Nullable ByteSlice currentRowKey(String cursor, long tableOid, Schema schema);
+    @Nullable ByteSlice currentRowKey(
+            String cursor, long tableOid, Schema schema, InternalTransaction transaction);
+
+    /// See [io.quorate.sql.function.CallContext#noteRowMove].
+    void noteRowMove(ByteSlice key, @Nullable ByteSlice newKey);
 }

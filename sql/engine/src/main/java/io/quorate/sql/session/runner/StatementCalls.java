@@ -104,7 +104,12 @@ record StatementCalls(
     @Override
     public @Nullable ByteSlice currentRowKey(String cursor, long tableOid) {
         requireGateway();
-        return functions.bodies().get().currentRowKey(cursor, tableOid, schema);
+        return functions.bodies().get().currentRowKey(cursor, tableOid, schema, transaction);
+    }
+
+    @Override
+    public void noteRowMove(ByteSlice key, @Nullable ByteSlice newKey) {
+        functions.bodies().get().noteRowMove(key, newKey);
     }
 
     @Override

@@ -376,6 +376,7 @@ final class RowWriter implements TableWriter {
             removeEntries(index, oldEntries(index, row, key), key);
         }
         transaction.delete(key);
+        frame.context().call().noteRowMove(key, null);
         frame.context().count(table, UsageCounter.Kind.DELETES);
         if (capture != null) {
             capture.deleted(row);
@@ -409,6 +410,7 @@ final class RowWriter implements TableWriter {
         }
         if (!oldKey.equals(newKey)) {
             transaction.delete(oldKey);
+            frame.context().call().noteRowMove(oldKey, null);
         } else if (changesKeyColumn(oldRow, newRow)) {
             transaction.changesKeyOf(oldKey);
         }
@@ -445,6 +447,7 @@ final class RowWriter implements TableWriter {
             transaction.put(newKey, newValue);
         } else {
             transaction.insert(newKey, newValue, duplicate(table.primary(), newRow));
+            frame.context().call().noteRowMove(oldKey, newKey);
         }
         boolean isHot = oldKey.equals(newKey);
         for (IndexDescriptor index : table.secondary()) {

@@ -170,6 +170,7 @@ final class TreeWriter implements TableWriter {
             copyBack(to, stored, newRow);
         } else {
             insert(newKey, newRow);
+            frame.context().call().noteRowMove(oldKey, newKey);
             frame.run()
                     .checks()
                     .moved(tableOf(from), tableOf(to), stored(from, oldRow), stored(from, newRow));
