@@ -33,7 +33,7 @@ final class Authentication {
     private final FrontendDecoder decoder;
     private final StartupGate gate;
     private final LoginThrottle throttle;
-    private final ClientTls.Plaintext plaintext;
+    private final @Nullable ClientTls offeredTls;
 
     Authentication(
             Env env,
@@ -43,7 +43,7 @@ final class Authentication {
             FrontendDecoder decoder,
             StartupGate gate,
             LoginThrottle throttle,
-            ClientTls.Plaintext plaintext) {
+            @Nullable ClientTls offeredTls) {
         this.env = env;
         this.engine = engine;
         this.channel = channel;
@@ -51,13 +51,15 @@ final class Authentication {
         this.decoder = decoder;
         this.gate = gate;
         this.throttle = throttle;
-        this.plaintext = plaintext;
+        this.offeredTls = offeredTls;
     }
 
     /// Lifts the limits on an unknown client if it is the user. False if the client left, as psql does to ask for the
     /// password. Throws what the client is refused with.
     boolean run(String user, ReplyWriter reply) {
-        if (channel.tls() == null && !plaintext.admits(channel.remoteAddress())) {
+        if (channel.tls() == null
+                && offeredTls != null
+                && !offeredTls.plaintext().admits(channel.remoteAddress())) {
             throw new QuorateException(
                             ErrorCode.INVALID_AUTHORIZATION_SPECIFICATION,
                             "this node accepts only TLS connections from your address")
@@ -121,6 +123,10 @@ final class Authentication {
                     throw new QuorateException(
                             ErrorCode.PROTOCOL_VIOLATION, "expected SASL response");
         };
+    }
+
+    boolean offersTls() {
+        return offeredTls != null;
     }
 
     /// Null without TLS, and for a signature algorithm for which RFC 5929 defines no hash.

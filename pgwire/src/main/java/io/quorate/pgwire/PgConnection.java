@@ -106,6 +106,11 @@ final class PgConnection implements Client {
     }
 
     @Override
+    public boolean wasOfferedTls() {
+        return authentication.offersTls();
+    }
+
+    @Override
     public boolean hasCancelKey(int key) {
         return key == cancelKey;
     }

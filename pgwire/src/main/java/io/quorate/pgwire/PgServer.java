@@ -188,15 +188,7 @@ public final class PgServer implements AutoCloseable {
         TlsNegotiation negotiation = new TlsNegotiation(tls, loops.handshakes());
         channel.pipeline().addLast(negotiation.directTls(), decoder, negotiation, gate, io);
         Authentication authentication =
-                new Authentication(
-                        env,
-                        engine,
-                        channel,
-                        io,
-                        decoder,
-                        gate,
-                        throttle,
-                        tls == null ? ClientTls.Plaintext.ANY : tls.plaintext());
+                new Authentication(env, engine, channel, io, decoder, gate, throttle, tls);
         PgConnection connection =
                 new PgConnection(
                         env,

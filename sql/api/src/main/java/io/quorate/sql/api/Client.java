@@ -33,6 +33,11 @@ public interface Client {
         return null;
     }
 
+    /// Whether the server that it connected to accepts TLS.
+    default boolean wasOfferedTls() {
+        return false;
+    }
+
     /// Whether this is the secret that it was given for cancel requests. From any thread.
     default boolean hasCancelKey(int key) {
         return false;

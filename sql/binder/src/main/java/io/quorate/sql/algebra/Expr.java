@@ -224,11 +224,13 @@ public sealed interface Expr {
 
     /// A value as one of a domain: itself, or 23502 or 23514.
     ///
+    /// @param schema of the domain; null for another type
     /// @param name of the domain, or of a type that only has domains in its parts
     /// @param checks over a row of the value alone
     /// @param parts are checked first, unless the value is null
     record DomainValue(
             Expr operand,
+@Nullable String schema,
             String name,
             boolean notNull,
             List<BoundStatement.BoundCheck> checks,
@@ -250,7 +252,7 @@ public sealed interface Expr {
 
         @Override
         public Expr withChildren(List<Expr> children) {
-            return new DomainValue(children.getFirst(), name, notNull, checks, parts);
+            return new DomainValue(children.getFirst(), schema, name, notNull, checks, parts);
         }
     }
 

@@ -82,6 +82,8 @@ final class SessionParts implements AutoCloseable {
                                 locale.collate(),
                                 "lc_ctype",
                                 locale.ctype(),
+                                "ssl",
+                                login.client().wasOfferedTls() ? "on" : "off",
                                 "port",
                                 Integer.toString(server == null ? 0 : server.getPort()),
                                 "max_connections",

@@ -152,6 +152,7 @@ final class SettingCatalog {
         readOnly("lc_ctype", "C");
         readOnly("max_identifier_length", "63");
         readOnly("max_index_keys", "32");
+        readOnly("max_prepared_transactions", "0");
 
         readOnly("server_encoding", "UTF8");
         readOnly("server_version", "15.0");

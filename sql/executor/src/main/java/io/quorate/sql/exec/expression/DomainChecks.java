@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.expression;
 
+import io.quorate.common.error.ErrorObject;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -55,7 +56,7 @@ final class DomainChecks {
         if (value == null && domain.notNull()) {
             throw new QuorateException(
                     ErrorCode.NOT_NULL_VIOLATION,
-                    "domain " + domain.name() + " does not allow null values");
+                    "domain " + domain.name() + " does not allow null values").withObject(objectOf(domain, null));
         }
         @Nullable Object[] values = {value};
         for (int i = 0; i < conditions.length; i++) {
@@ -66,11 +67,15 @@ final class DomainChecks {
                                 + domain.name()
                                 + " violates check constraint \""
                                 + domain.checks().get(i).name()
-                                + "\"");
+                                + "\"").withObject(objectOf(domain, domain.checks().get(i).name()));
             }
         }
         return value;
     }
+
+private static ErrorObject objectOf(Expr.DomainValue domain, @Nullable String constraint) {
+return new ErrorObject(domain.schema(), null, null, domain.name(), constraint);
+}
 
     private static void checkPart(Frame frame, @Nullable Object value, int field, Evaluator check) {
         if (value instanceof SqlArray array) {

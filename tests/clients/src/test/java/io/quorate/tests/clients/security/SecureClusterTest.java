@@ -128,6 +128,7 @@ final class SecureClusterTest {
                                         "SELECT (ssl, version, cipher, bits) FROM pg_stat_ssl WHERE pid = "
                                                 + value(connection, "SELECT pg_backend_pid()")))
                         .isEqualTo("(t,TLSv1.3,TLS_AES_256_GCM_SHA384,256)");
+                assertThat(value(connection, "SHOW ssl")).isEqualTo("on");
             }
         }
     }
