@@ -230,7 +230,7 @@ public sealed interface Expr {
     /// @param parts are checked first, unless the value is null
     record DomainValue(
             Expr operand,
-@Nullable String schema,
+            @Nullable String schema,
             String name,
             boolean notNull,
             List<BoundStatement.BoundCheck> checks,

@@ -161,7 +161,8 @@ public final class Domains {
         if (chain.isEmpty()) {
             return parts.isEmpty()
                     ? value
-                    : new Expr.DomainValue(value, null, value.type().format(), false, List.of(), parts);
+                    : new Expr.DomainValue(
+                            value, null, value.type().format(), false, List.of(), parts);
         }
         DomainType domain = chain.getLast();
         boolean notNull = chain.stream().anyMatch(DomainType::notNull);
@@ -172,7 +173,8 @@ public final class Domains {
         }
         return !notNull && checks.isEmpty() && parts.isEmpty()
                 ? value
-                : new Expr.DomainValue(value, domain.schema(), domain.name(), notNull, checks, parts);
+                : new Expr.DomainValue(
+                        value, domain.schema(), domain.name(), notNull, checks, parts);
     }
 
     private List<PartCheck> partChecks(Expr value, long declared) {

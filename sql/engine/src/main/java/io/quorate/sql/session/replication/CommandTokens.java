@@ -3,6 +3,7 @@ package io.quorate.sql.session.replication;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Option;
+import io.quorate.sql.parse.lex.Lexer;
 import io.quorate.sql.type.numeric.UnsignedText;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +61,7 @@ final class CommandTokens {
     }
 
     String name() {
-        return atWord() ? word() : take("name").replace("\"\"", "\"");
+        return Lexer.truncated(atWord() ? word() : take("name").replace("\"\"", "\""));
     }
 
     long position() {

@@ -1,8 +1,8 @@
 package io.quorate.sql.exec.expression;
 
-import io.quorate.common.error.ErrorObject;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -55,27 +55,29 @@ final class DomainChecks {
         }
         if (value == null && domain.notNull()) {
             throw new QuorateException(
-                    ErrorCode.NOT_NULL_VIOLATION,
-                    "domain " + domain.name() + " does not allow null values").withObject(objectOf(domain, null));
+                            ErrorCode.NOT_NULL_VIOLATION,
+                            "domain " + domain.name() + " does not allow null values")
+                    .withObject(objectOf(domain, null));
         }
         @Nullable Object[] values = {value};
         for (int i = 0; i < conditions.length; i++) {
             if (Boolean.FALSE.equals(conditions[i].evaluate(frame, values))) {
                 throw new QuorateException(
-                        ErrorCode.CHECK_VIOLATION,
-                        "value for domain "
-                                + domain.name()
-                                + " violates check constraint \""
-                                + domain.checks().get(i).name()
-                                + "\"").withObject(objectOf(domain, domain.checks().get(i).name()));
+                                ErrorCode.CHECK_VIOLATION,
+                                "value for domain "
+                                        + domain.name()
+                                        + " violates check constraint \""
+                                        + domain.checks().get(i).name()
+                                        + "\"")
+                        .withObject(objectOf(domain, domain.checks().get(i).name()));
             }
         }
         return value;
     }
 
-private static ErrorObject objectOf(Expr.DomainValue domain, @Nullable String constraint) {
-return new ErrorObject(domain.schema(), null, null, domain.name(), constraint);
-}
+    private static ErrorObject objectOf(Expr.DomainValue domain, @Nullable String constraint) {
+        return new ErrorObject(domain.schema(), null, null, domain.name(), constraint);
+    }
 
     private static void checkPart(Frame frame, @Nullable Object value, int field, Evaluator check) {
         if (value instanceof SqlArray array) {

@@ -198,7 +198,7 @@ public final class Lexer implements LexicalErrors {
         return folded.toString();
     }
 
-    private static String truncated(String name) {
+    public static String truncated(String name) {
         if (name.length() * 3 <= NAME_BYTES_MAX) {
             return name;
         }

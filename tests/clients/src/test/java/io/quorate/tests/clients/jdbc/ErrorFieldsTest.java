@@ -56,11 +56,11 @@ class ErrorFieldsTest {
             assertThat(negative.getSQLState()).isEqualTo("23514");
             assertThat(negative.getConstraint()).isEqualTo("error_rows_age_check");
             assertThat(negative.getDetail()).isEqualTo("Failing row contains (1, a, -1).");
-Rows.execute(connection, "CREATE DOMAIN error_age AS int CHECK (VALUE >= 0)");
-ServerErrorMessage ofDomain = error(connection, "SELECT (-1)::error_age");
-assertThat(ofDomain.getSchema()).isEqualTo("public");
-assertThat(ofDomain.getDatatype()).isEqualTo("error_age");
-assertThat(ofDomain.getConstraint()).isEqualTo("error_age_check");
+            Rows.execute(connection, "CREATE DOMAIN error_age AS int CHECK (VALUE >= 0)");
+            ServerErrorMessage ofDomain = error(connection, "SELECT (-1)::error_age");
+            assertThat(ofDomain.getSchema()).isEqualTo("public");
+            assertThat(ofDomain.getDatatype()).isEqualTo("error_age");
+            assertThat(ofDomain.getConstraint()).isEqualTo("error_age_check");
         }
     }
 
