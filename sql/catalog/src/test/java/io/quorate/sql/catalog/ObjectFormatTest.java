@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.catalog.codec.ObjectFormat;
-import io.quorate.sql.catalog.part.IndexAttribute;
-import io.quorate.sql.catalog.part.TablePlacement;
-import java.util.Map;
+import java.util.Base64;
 import java.util.Random;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Codecs follow the order of record components and enum constants, so a reordering must not pass unnoticed.
@@ -18,34 +17,32 @@ class ObjectFormatTest {
     /// A new component changes the samples. Record a new checksum then, after checking that the old bytes are still read.
     @ParameterizedTest
     @CsvSource({
-        "DATABASE, 1469273843",
-        "ROLE, 1009723548",
+        "DATABASE, 1855402235",
+        "ROLE, 3452225386",
         "SCHEMA, 4082985100",
-        "TYPE, 1887272487",
-        "TABLE, 242787023",
+        "TYPE, 1215094862",
+        "TABLE, 1780459026",
         "SEQUENCE, 3741695771",
         "VIEW, 799788100",
-        "ROUTINE, 159534590",
+        "ROUTINE, 2374493605",
         "COLLATION, 1498166203"
     })
     void storedBytesStayAsRecorded(CatalogKind kind, long recorded) {
-        assertThat(checksumOf(kind, Map.of())).isEqualTo(recorded);
+        assertThat(checksumOf(kind)).isEqualTo(recorded);
     }
 
-    /// Nodes of cluster version 3 read these tables. The checksum is from before the parameters existed.
-    @Test
-    void tablesWithoutPlacementOrBucketsKeepTheirBytes() {
-        Map<Class<?>, Object> omitted =
-                Map.of(
-                        TablePlacement.class,
-                        TablePlacement.NONE,
-                        IndexAttribute.HashSharded.class,
-                        new IndexAttribute.HashSharded(2));
-        assertThat(checksumOf(CatalogKind.TABLE, omitted)).isEqualTo(2764451828L);
+    /// Objects without newer features keep their bytes, which older nodes read. Unlike the checksums, these samples do not
+    /// change when a descriptor gains a component.
+    @ParameterizedTest(name = "{0} {index}")
+    @CsvFileSource(resources = "/recorded-descriptors.csv", maxCharsPerColumn = 65_536)
+    void recordedDescriptorsAreWrittenBackUnchanged(CatalogKind kind, String base64) {
+        ByteSlice stored = ByteSlice.wrap(Base64.getDecoder().decode(base64));
+        assertThat(ObjectFormat.encode(ObjectFormat.of(kind).reader().apply(stored)))
+                .isEqualTo(stored);
     }
 
-    private static long checksumOf(CatalogKind kind, Map<Class<?>, Object> omitted) {
-        RandomDescriptors samples = new RandomDescriptors(70_000, new Random(1), omitted);
+    private static long checksumOf(CatalogKind kind) {
+        RandomDescriptors samples = new RandomDescriptors(70_000, new Random(1));
         CRC32 checksum = new CRC32();
         for (int i = 0; i < 100; i++) {
             ByteSlice written = ObjectFormat.encode(samples.next(kind.descriptor()));

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Fills every component of a descriptor by reflection. Two generators with equal seeds differ only in their ids.
 ///
 /// @param id the value of every id, also in types and bound SQL
-/// @param omitted types that are never drawn: a component has its given value, and a sealed type is never that case
-record RandomDescriptors(long id, Random random, Map<Class<?>, Object> omitted) {
+record RandomDescriptors(long id, Random random) {
     /// A number that looks like an id, for the components that hold none.
     static final long NUMBER = 20_000;
 
@@ -40,9 +39,6 @@ record RandomDescriptors(long id, Random random, Map<Class<?>, Object> omitted) 
     private static final int DEPTH_MAX = 5;
     private static final int ATTEMPTS_MAX = 1_000;
 
-    RandomDescriptors(long id, Random random) {
-        this(id, random, Map.of());
-    }
 
     <T> T next(Class<T> type) {
         return type.cast(ofClass(type, "", 0));
@@ -72,9 +68,6 @@ record RandomDescriptors(long id, Random random, Map<Class<?>, Object> omitted) 
     }
 
     private Object ofClass(Class<?> type, String name, int depth) {
-        if (omitted.containsKey(type)) {
-            return omitted.get(type);
-        }
         if (type.isEnum()) {
             return choose(Stream.of(type.getEnumConstants()));
         }
@@ -83,7 +76,7 @@ record RandomDescriptors(long id, Random random, Map<Class<?>, Object> omitted) 
                     choose(
                             Stream.of(type.getPermittedSubclasses())
                                     .filter(each -> each != TypeDescriptor.ExtensionType.class)
-                                    .filter(each -> !omitted.containsKey(each))),
+                                    ),
                     name,
                     depth);
         }
