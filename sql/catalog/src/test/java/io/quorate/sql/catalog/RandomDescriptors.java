@@ -39,7 +39,6 @@ record RandomDescriptors(long id, Random random) {
     private static final int DEPTH_MAX = 5;
     private static final int ATTEMPTS_MAX = 1_000;
 
-
     <T> T next(Class<T> type) {
         return type.cast(ofClass(type, "", 0));
     }
@@ -75,8 +74,7 @@ record RandomDescriptors(long id, Random random) {
             return ofClass(
                     choose(
                             Stream.of(type.getPermittedSubclasses())
-                                    .filter(each -> each != TypeDescriptor.ExtensionType.class)
-                                    ),
+                                    .filter(each -> each != TypeDescriptor.ExtensionType.class)),
                     name,
                     depth);
         }

@@ -87,6 +87,10 @@ public final class SearchAndCycle {
                     "with a SEARCH or CYCLE clause, the right side of the UNION must be a SELECT",
                     position);
         }
+        if (select.distinct() != null && select.distinct().on().isEmpty()) {
+            // It would compare the added columns too.
+            throw Errors.unsupported("DISTINCT in a recursive term with SEARCH or CYCLE", position);
+        }
         String alias = aliasIn(select.from());
         if (alias == null) {
             throw Errors.error(
