@@ -14,25 +14,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Copies what the stream does not carry, and compares the tables. It takes no lock that would stop a writer of the source;
-/// it fails if it sees one.
+/// Copies what the stream does not carry, and compares the tables. It fails if the source is written. It watches the source's
+/// counters before it takes the [SourceLock], so as not to block an application that is still running.
 final class Cutover {
     /// A busy session of PostgreSQL reports its counters once a second, and an asynchronous commit is flushed sooner.
     private static final Duration OBSERVATION = Duration.ofSeconds(2);
 
-    private static final String WRITABLE =
-            SourceTable.RELATIONS
-                    + """
-                    , writable AS (SELECT oid, name FROM relation WHERE relkind = 'r'
-                        UNION ALL SELECT oid, relname FROM pg_class WHERE oid IN ('pg_largeobject'::regclass, 'pg_largeobject_metadata'::regclass))
-                    """;
-
     private static final String COUNTERS =
-            WRITABLE
+            SourceLock.WRITABLE
                     + "SELECT name, n_tup_ins, n_tup_upd, n_tup_del, pg_relation_filenode(oid) FROM writable JOIN pg_stat_all_tables ON relid = oid";
 
     private static final String OPEN_WRITES =
-            WRITABLE
+            SourceLock.WRITABLE
                     + """
                     SELECT name FROM writable w JOIN pg_locks l ON l.relation = w.oid JOIN pg_database d ON d.oid = l.database
                     WHERE datname = current_database() AND mode = 'RowExclusiveLock'
@@ -40,12 +33,22 @@ final class Cutover {
                     """;
 
     private final SqlClient source;
+    private final SourceLock lock;
     private final SqlClient target;
     private final boolean skipsRefused;
     private final Consumer<String> out;
 
-    Cutover(SqlClient source, SqlClient target, boolean skipsRefused, Consumer<String> out) {
+    /// The counters and sequences at the start.
+    private final Set<List<String>> before = new HashSet<>();
+
+    Cutover(
+            SqlClient source,
+            SourceLock lock,
+            SqlClient target,
+            boolean skipsRefused,
+            Consumer<String> out) {
         this.source = source;
+        this.lock = lock;
         this.target = target;
         this.skipsRefused = skipsRefused;
         this.out = out;
@@ -54,10 +57,12 @@ final class Cutover {
     /// Returns only if both sides are equal.
     void run(Replication replication, Dump schema) throws SQLException, InterruptedException {
         List<List<String>> sequences = sequences();
-        Set<List<String>> before = new HashSet<>(sequences);
+        before.addAll(sequences);
         before.addAll(source.rows(COUNTERS));
         Thread.sleep(OBSERVATION);
-        requireUnwritten(before);
+        requireUnwritten();
+        source.execute("SET lock_timeout = " + SourceLock.WAIT_MILLIS);
+        lock.acquire(out);
         replication.catchUp();
         for (List<String> sequence : sequences) {
             if (isMoved(sequence.getFirst())) {
@@ -65,12 +70,13 @@ final class Cutover {
             }
         }
         out.accept("Sequences are set");
-        LargeObjectCopy.run(source, target, out);
+        LargeObjectCopy.run(lock.holder(), target, out);
         List<String> different = compareTables(replication.completeTables());
         if (different.isEmpty()) {
             refreshViews(schema);
+            LargeObjectCopy.requireEqual(lock.holder(), target);
         }
-        requireUnwritten(before);
+        requireUnwritten();
         if (!different.isEmpty()) {
             throw new IllegalStateException(
                     "these tables differ: "
@@ -91,17 +97,14 @@ final class Cutover {
         return sequences;
     }
 
-    private void requireUnwritten(Set<List<String>> before) throws SQLException {
+    /// Fails if the source was written since [#run] began, or a writer waits.
+    void requireUnwritten() throws SQLException {
         Set<String> written = new TreeSet<>(source.column(OPEN_WRITES));
         Stream.concat(source.rows(COUNTERS).stream(), sequences().stream())
                 .filter(row -> !before.contains(row))
                 .forEach(row -> written.add(row.getFirst()));
-        if (!written.isEmpty()) {
-            throw new IllegalStateException(
-                    "the source is still written: "
-                            + String.join(", ", written)
-                            + "\nStop the application, and repeat this command.");
-        }
+        SourceLock.requireNone(written);
+        lock.requireNoWriter();
     }
 
     private boolean isMoved(String relation) throws SQLException {
@@ -123,6 +126,7 @@ final class Cutover {
         List<SourceTable> tables = SourceTable.all(source);
         List<String> different = new ArrayList<>();
         for (int i = 0; i < tables.size(); i++) {
+            lock.requireNoWriter();
             SourceTable table = tables.get(i);
             if (!isMoved(table.name())) {
                 continue;

@@ -2,6 +2,7 @@ package io.quorate.server.migrate;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -29,6 +30,9 @@ record Dump(List<String> statements) {
                     "ALTER (?:TABLE(?: ONLY)?|(DOMAIN)) (%1$s\\.%1$s)\\s+ADD CONSTRAINT (%1$s) (?:CHECK|NOT NULL) .* NOT VALID"
                             .formatted(NAME),
                     Pattern.DOTALL);
+
+    private static final Pattern SCRAM_KEYS =
+            Pattern.compile("( PASSWORD 'SCRAM-SHA-256\\$[^$']+\\$)[^:']+:[^']+");
 
     private static final int SUMMARY_CHARACTERS_MAX = 120;
 
@@ -78,6 +82,16 @@ record Dump(List<String> statements) {
             }
         }
         return late;
+    }
+
+    /// Replaces the keys of SCRAM verifiers by zeros, which no password matches.
+    Dump withoutScramKeys() {
+        String zeros = Base64.getEncoder().encodeToString(new byte[32]);
+        return new Dump(
+                statements.stream()
+                        .map(each ->
+                                SCRAM_KEYS.matcher(each).replaceAll("$1" + zeros + ":" + zeros))
+                        .toList());
     }
 
     /// Leaves out the settings and privileges of the database, which operators change to stop its writers.

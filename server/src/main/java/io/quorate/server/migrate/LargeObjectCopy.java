@@ -1,5 +1,6 @@
 package io.quorate.server.migrate;
 
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,7 +24,43 @@ final class LargeObjectCopy {
             FROM pg_largeobject_metadata WHERE oid > ?::oid ORDER BY oid LIMIT 1000
             """;
 
+    private static final String OIDS =
+            "SELECT oid FROM pg_largeobject_metadata WHERE oid > ?::oid ORDER BY oid LIMIT 1000";
+
     private LargeObjectCopy() {}
+
+    /// Compares the oids and contents of both sides.
+    static void requireEqual(SqlClient source, SqlClient target) throws SQLException {
+        if (!checksum(source).equals(checksum(target))) {
+            throw new IllegalStateException(
+                    "the large objects differ\nStop their writers on both sides, and repeat this command.");
+        }
+    }
+
+    private static Checksum.Total checksum(SqlClient side) throws SQLException {
+        Checksum checksum = new Checksum();
+        for (List<String> page = side.column(OIDS, 0);
+                !page.isEmpty();
+                page = side.column(OIDS, page.getLast())) {
+            for (String oid : page) {
+                int length = CHUNK_BYTES;
+                for (long offset = 0; length == CHUNK_BYTES; offset += length) {
+                    List<String> chunk =
+                            side.rows(
+                                            "SELECT length(c), encode(sha256(c), 'hex') FROM lo_get(?::oid, ?, ?) c",
+                                            oid,
+                                            offset,
+                                            CHUNK_BYTES)
+                                    .getFirst();
+                    length = Integer.parseInt(chunk.get(0));
+                    checksum.add(
+                            (oid + " " + offset + " " + chunk.get(1) + "\n")
+                                    .getBytes(StandardCharsets.UTF_8));
+                }
+            }
+        }
+        return checksum.total();
+    }
 
     static void run(SqlClient source, SqlClient target, Consumer<String> out) throws SQLException {
         while (target.exists("SELECT 1 FROM pg_largeobject_metadata")) {

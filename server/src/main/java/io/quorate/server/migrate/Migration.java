@@ -59,16 +59,16 @@ public final class Migration {
         repeatAfterOutages((from, cluster) -> {
             MigrationState found = MigrationState.read(cluster, target.database());
             MigrationState state = found == null ? createDatabase(from, cluster) : found;
-            if (state.isVerified()) {
-                out.accept(
-                        "The migration into "
-                                + target.database()
-                                + " has finished before. Nothing was copied.");
-                return;
-            }
             try (SqlClient to = target.connect(target.database())) {
                 lock(to);
                 Replication replication = new Replication(state, from, to, out);
+                if (state.isVerified() && !replication.isEnabled()) {
+                    out.accept(
+                            "The migration into "
+                                    + target.database()
+                                    + " has finished before. Nothing was copied.");
+                    return;
+                }
                 if (!replication.exists()) {
                     requireSameSchema(
                             state, source.schema(), "Abandon the migration, and start again.");
@@ -92,15 +92,19 @@ public final class Migration {
             if (state == null) {
                 throw notStarted();
             }
-            try (SqlClient to = target.connect(target.database())) {
+            try (SqlClient to = target.connect(target.database());
+                    SqlClient holder = source.connect()) {
                 lock(to);
                 Replication replication = new Replication(state, from, to, out);
-                if (state.isVerified()) {
+                if (state.isVerified() && !replication.isEnabled()) {
                     out.accept(
                             "An earlier run found the tables equal. Nothing is copied or compared again.");
                 } else if (!replication.exists()) {
                     throw notStarted();
                 } else {
+                    // An interrupted run has released its locks, so its result no longer holds.
+                    new MigrationState(state.name(), state.schemaDigest(), false)
+                            .write(to, target.database());
                     Dump schema = source.schema();
                     if (!acceptsSchemaChange) {
                         requireSameSchema(
@@ -108,7 +112,9 @@ public final class Migration {
                                 schema,
                                 "Make the same change in the target, and pass --accept-schema-change.");
                     }
-                    new Cutover(from, to, skipsRefused, out).run(replication, schema);
+                    Cutover cutover =
+                            new Cutover(from, new SourceLock(holder), to, skipsRefused, out);
+                    cutover.run(replication, schema);
                     if (!source.schema().digest().equals(schema.digest())) {
                         throw new IllegalStateException(
                                 "the source's schema changed during the comparison");
@@ -116,24 +122,30 @@ public final class Migration {
                     to.execute("BEGIN");
                     addUnvalidatedChecks(schema, to);
                     state.verified().write(to, target.database());
+                    cutover.requireUnwritten();
                     to.execute("COMMIT");
                 }
                 replication.drop();
+                warnOfClients(from, state);
             }
-            from.column(
-                            """
-                            SELECT DISTINCT usename FROM pg_stat_activity WHERE datname = current_database() AND usename IS NOT NULL
-                                AND application_name NOT IN (?, ?, 'pg_dump') AND backend_type IS DISTINCT FROM 'walsender'
-                            """,
-                            SqlClient.APPLICATION,
-                            state.name())
-                    .forEach(user ->
-                            out.accept(
-                                    "WARNING: "
-                                            + user
-                                            + " is still connected to the source. Later writes there are not moved."));
             out.accept("Finished. Connect the application to " + target.database() + ".");
         });
+    }
+
+    /// Runs under the source's locks, so it also lists a writer that has come since the last check.
+    private void warnOfClients(SqlClient from, MigrationState state) throws SQLException {
+        from.column(
+                        """
+                        SELECT DISTINCT usename FROM pg_stat_activity WHERE datname = current_database() AND usename IS NOT NULL
+                            AND application_name NOT IN (?, ?, 'pg_dump') AND backend_type IS DISTINCT FROM 'walsender'
+                        """,
+                        SqlClient.APPLICATION,
+                        state.name())
+                .forEach(user ->
+                        out.accept(
+                                "WARNING: "
+                                        + user
+                                        + " is still connected to the source. Later writes there are not moved."));
     }
 
     private void addUnvalidatedChecks(Dump schema, SqlClient to) throws SQLException {

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param name of the subscription, its slot and its main publication; random, so that two migrations share nothing
 /// @param schemaDigest of the dump that was loaded
-/// @param isVerified whether all tables were equal. From then on the application may write here, and no step changes data
+/// @param isVerified whether all tables were equal. Once the subscription has stopped too, the application may write here,
+///     and no step changes data
 record MigrationState(String name, String schemaDigest, boolean isVerified) {
     private static final String SETTING = "quorate_migrate.state";
     private static final Pattern STORED =

@@ -36,6 +36,12 @@ final class Replication {
         return target.exists("SELECT 1 FROM pg_subscription WHERE subname = ?", name);
     }
 
+    /// False once [#drop] has begun: DROP SUBSCRIPTION disables it before it drops the slot.
+    boolean isEnabled() throws SQLException {
+        return target.exists(
+                "SELECT 1 FROM pg_subscription WHERE subname = ? AND subenabled", name);
+    }
+
     /// Replaces what an interrupted attempt left in the source.
     void create(String connectionString) throws SQLException {
         List<SourceTable> tables = new ArrayList<>();

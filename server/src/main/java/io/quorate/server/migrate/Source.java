@@ -83,6 +83,7 @@ public final class Source {
                 List.of(
                         "--schema-only",
                         "--create",
+                        "--lock-wait-timeout=" + SourceLock.WAIT_MILLIS,
                         "--no-publications",
                         "--no-subscriptions",
                         "--no-tablespaces"));

@@ -4,6 +4,7 @@ import io.quorate.server.migrate.Findings.Kind;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 /// notices. So no list of missing features has to be kept.
 final class TrialRun {
     private static final int SAMPLE_ROWS = 100;
+    private static final int DELETE_PASSES_MAX = 10;
     private static final String HOST = "127.0.0.1";
     private static final String DATABASE = "migrated";
 
@@ -38,6 +40,8 @@ final class TrialRun {
 
     void run(Dump roles, Dump schema, Consumer<String> out) throws SQLException, IOException {
         Path directory = Files.createTempDirectory("quorate-migrate");
+        Thread onSignal = new Thread(() -> delete(directory, out));
+        Runtime.getRuntime().addShutdownHook(onSignal);
         try (LocalCluster cluster =
                 LocalCluster.start(
                         1,
@@ -57,7 +61,8 @@ final class TrialRun {
                                             .formatted(HOST, port, password)),
                             DATABASE);
             SchemaCopy copy = new SchemaCopy(scratch, findings, out);
-            copy.roles(roles, true);
+            // The node's files outlast a SIGKILL.
+            copy.roles(roles.withoutScramKeys(), true);
             copy.database(schema, DATABASE);
             try (SqlClient from = source.connect();
                     SqlClient to = scratch.connect(DATABASE)) {
@@ -73,9 +78,22 @@ final class TrialRun {
                 }
             }
         } finally {
+            delete(directory, out);
+            Runtime.getRuntime().removeShutdownHook(onSignal);
+        }
+    }
+
+    /// After a signal the node still creates and deletes files, so one pass may not suffice.
+    private static void delete(Path directory, Consumer<String> out) {
+        for (int pass = 1; Files.exists(directory); pass++) {
             try (Stream<Path> files = Files.walk(directory)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
+                    Files.deleteIfExists(file);
+                }
+            } catch (IOException | UncheckedIOException failure) {
+                if (pass == DELETE_PASSES_MAX) {
+                    out.accept("WARNING: " + directory + " was not deleted: " + failure);
+                    return;
                 }
             }
         }

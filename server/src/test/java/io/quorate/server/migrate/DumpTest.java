@@ -40,6 +40,17 @@ final class DumpTest {
     }
 
     @Test
+    void theScratchNodeGetsNoScramKeys() {
+        String role =
+                "ALTER ROLE r WITH LOGIN PASSWORD 'SCRAM-SHA-256$4096:c2FsdA==$%1$s:%1$s' VALID UNTIL 'infinity'";
+        assertThat(
+                        new Dump(List.of(role.formatted("k+/".repeat(14) + "k=")))
+                                .withoutScramKeys()
+                                .statements())
+                .containsExactly(role.formatted("A".repeat(43) + "="));
+    }
+
+    @Test
     void lockingOutWritersIsNoSchemaChange() {
         assertThat(Dump.parse("CREATE TABLE t ();").digest())
                 .isEqualTo(

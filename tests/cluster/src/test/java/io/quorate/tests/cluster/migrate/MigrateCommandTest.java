@@ -2,8 +2,12 @@ package io.quorate.tests.cluster.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.server.migrate.Migration;
+import io.quorate.server.migrate.Target;
+import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tests.cluster.Subprocess;
 import io.quorate.tools.bank.cluster.NodeProcesses;
@@ -13,6 +17,8 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -153,6 +159,86 @@ final class MigrateCommandTest {
         migrate(0, "finish");
         assertThat(Sql.longs(clerk, "INSERT INTO item DEFAULT VALUES RETURNING id"))
                 .containsExactly(7L);
+    }
+
+    @Test
+    void losesNoLateWrite() throws IOException, SQLException, InterruptedException {
+        Sql.execute(source.url("postgres"), "CREATE DATABASE " + QUOTED);
+        Sql.execute(
+                from,
+                "CREATE UNLOGGED TABLE a (n int); CREATE TABLE z (n int PRIMARY KEY); SELECT lo_from_bytea(77, 'old')");
+        migration(System.out::println).start();
+        String to = nodes.urls().getFirst().replace("/quorate?", "/moved?");
+        // A session may report its counters ten seconds late. This one never does.
+        String uncounted = "SET track_counts = off; ";
+        assertThat(finishDuring(from, uncounted + "INSERT INTO a VALUES (1)"))
+                .contains("still written: public.a");
+        assertThat(finishDuring(from, uncounted + "SELECT lo_put(77, 0, 'newer')"))
+                .contains("still written: pg_largeobject");
+        assertThat(finishDuring(to, "SELECT lo_put(77, 0, 'x')")).contains("large objects differ");
+
+        // The state after a command was killed just before it dropped the subscription.
+        Sql.execute(
+                to,
+                "DO $$ BEGIN EXECUTE format('ALTER DATABASE moved SET quorate_migrate.state = %L', replace(current_setting('quorate_migrate.state'), 'started', 'verified')); END $$");
+        Sql.execute(from, "INSERT INTO a VALUES (2)");
+        migration(System.out::println).finish(false);
+        assertThat(Sql.longs(to, "TABLE a UNION ALL SELECT length(lo_get(77)) ORDER BY 1"))
+                .containsExactly(1L, 2L, 5L);
+    }
+
+    /// Runs a write after `finish` has compared the table `a`, and returns the error of `finish`.
+    private String finishDuring(String written, String write) throws SQLException {
+        FutureTask<Boolean> writing =
+                new FutureTask<>(() -> {
+                    Sql.execute(written, write);
+                    return true;
+                });
+        Migration migration =
+                migration(line -> {
+                    if (line.contains("public.a is equal")) {
+                        Thread.startVirtualThread(writing);
+                        Await.until(
+                                "the write ends or waits",
+                                () ->
+                                        writing.isDone()
+                                                || !Sql.longs(
+                                                                from,
+                                                                "SELECT 1 FROM pg_locks WHERE NOT granted")
+                                                        .isEmpty());
+                    }
+                });
+        String error =
+                assertThrows(IllegalStateException.class, () -> migration.finish(false))
+                        .getMessage();
+        Await.until("the write ends", writing::isDone);
+        assertThat(writing.resultNow()).isTrue();
+        return error;
+    }
+
+    private Migration migration(Consumer<String> out) throws SQLException {
+        return new Migration(
+                source.database(DATABASE), new Target(nodes.urls(), "moved"), false, out);
+    }
+
+    @Test
+    void anInterruptedCheckLeavesNoFiles(@TempDir Path temporary) throws IOException, SQLException {
+        Sql.execute(source.url("postgres"), "CREATE DATABASE " + QUOTED);
+        ProcessBuilder check = source.migrate("postgres", DATABASE, nodes, "check");
+        check.command().add(1, "-Djava.io.tmpdir=" + temporary);
+        try (Subprocess command = new Subprocess(check)) {
+            Await.until(
+                    "the scratch node has a directory",
+                    () ->
+                            temporary
+                                            .toFile()
+                                            .listFiles(each ->
+                                                    each.toPath().resolve("n1").toFile().exists())
+                                            .length
+                                    > 0);
+            command.terminate();
+        }
+        assertThat(temporary).isDirectoryNotContaining("glob:**/quorate-migrate*");
     }
 
     @Test

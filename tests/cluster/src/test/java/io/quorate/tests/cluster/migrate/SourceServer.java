@@ -1,6 +1,7 @@
 package io.quorate.tests.cluster.migrate;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.server.migrate.Source;
 import io.quorate.tests.cluster.Subprocess;
 import io.quorate.tools.ConnectionUrl;
 import io.quorate.tools.bank.cluster.NodeProcesses;
@@ -11,8 +12,10 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 
@@ -65,6 +68,15 @@ final class SourceServer implements AutoCloseable {
     String url(String database) {
         return "jdbc:postgresql://127.0.0.1:%d/%s?user=postgres&password=%s"
                 .formatted(port, encoded(database), encoded(PASSWORD));
+    }
+
+    Source database(String name) throws SQLException {
+        return new Source(
+                "127.0.0.1",
+                port,
+                name,
+                Map.of("user", "postgres", "password", PASSWORD),
+                PROGRAMS);
     }
 
     static String encoded(String text) {
