@@ -240,6 +240,10 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
             boolean withOption = text.endsWith(GRANT_OPTION);
             String word =
                     withOption ? text.substring(0, text.length() - GRANT_OPTION.length()) : text;
+            if (word.equals("RULE") && valid.contains(Right.TRIGGER)) {
+                // An obsolete privilege on tables, which nobody has. pgjdbc still asks for it.
+                continue;
+            }
             String name = word.equals("TEMP") ? "TEMPORARY" : word;
             Right right =
                     valid.stream()

@@ -49,13 +49,21 @@ public final class TypeFamily {
         AvailableExtension.typesIn(schema).forEach(type -> userType(schema, type, rows));
         List<TypeDescriptor> described = new ArrayList<>(InformationDomains.ALL);
         for (SystemView view : schema.systemViews()) {
-            TypeDescriptor rowType = schema.rowTypeOf(view);
-            if (rowType != null) {
-                described.add(rowType);
-            }
+            rows.addRelation(
+                    schema,
+                    view,
+                    seen -> {
+                        TypeDescriptor rowType = seen.rowTypeOf(view);
+                        if (rowType != null) {
+                            userType(seen, rowType, rows);
+                        }
+                    });
         }
         described.addAll(schema.types());
-        schema.views().forEach(view -> described.add(view.rowType()));
+        schema.views()
+                .forEach(view ->
+                        rows.addRelation(
+                                schema, view, seen -> userType(seen, view.rowType(), rows)));
         for (TypeDescriptor made : described) {
             RowSet.Row row = userType(schema, made, rows);
             if (made instanceof TypeDescriptor.DomainType domain) {

@@ -3,11 +3,11 @@ package io.quorate.sql.system.view;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.sql.access.Principal;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ public final class RowSet {
         void fill(Schema schema, ListedTable table, RowSet rows);
     }
 
-    private record TableRows(TableDescriptor table, SchemaReads reads, List<Row> rows) {}
+    private record TableRows(Relation table, SchemaReads reads, List<Row> rows) {}
 
     /// @param database the name of the one that the rows describe
     public RowSet(Shape shape, String database) {
@@ -59,28 +60,32 @@ public final class RowSet {
         return next;
     }
 
-    /// Adds the rows of every table and partition; once for a relation.
-    @SuppressWarnings("ReferenceEquality") // Versions of a catalog share what has not changed.
+    /// Adds the rows of every table and partition; once for a relation, and after any [#addRelation].
     public void addTables(Schema schema, OfTable content) {
         for (ListedTable listed : ListedTable.all(schema)) {
-            TableDescriptor table = listed.table();
-            TableRows known = earlier.get(table.oid());
-            if (known != null && known.table() == table && known.reads().holdIn(schema)) {
-                rows.addAll(known.rows());
-            } else {
-                int first = rows.size();
-                SchemaReads.Recorded<List<Row>> made =
-                        SchemaReads.record(
-                                schema,
-                                seen -> {
-                                    content.fill(seen, listed, this);
-                                    return List.copyOf(rows.subList(first, rows.size()));
-                                });
-                known = new TableRows(table, made.reads(), made.result());
-            }
-            byTable.put(table.oid(), known);
+            addRelation(schema, listed.table(), seen -> content.fill(seen, listed, this));
         }
         earlier = Map.of();
+    }
+
+    /// Adds the rows that describe a table or view. It reuses the earlier ones unless something that `fill` read has changed.
+    @SuppressWarnings("ReferenceEquality") // Versions of a catalog share what has not changed.
+    public void addRelation(Schema schema, Relation described, Consumer<Schema> fill) {
+        TableRows known = earlier.get(described.oid());
+        if (known != null && known.table() == described && known.reads().holdIn(schema)) {
+            rows.addAll(known.rows());
+        } else {
+            int first = rows.size();
+            SchemaReads.Recorded<List<Row>> made =
+                    SchemaReads.record(
+                            schema,
+                            seen -> {
+                                fill.accept(seen);
+                                return List.copyOf(rows.subList(first, rows.size()));
+                            });
+            known = new TableRows(described, made.reads(), made.result());
+        }
+        byTable.put(described.oid(), known);
     }
 
     /// Begins a row.
