@@ -40,7 +40,11 @@ final class Features {
                     new Feature(0.4, Features::pages),
                     new Feature(0.4, Features::tableFunction),
                     new Feature(0.35, Features::hashBuckets),
-                    new Feature(0.3, Features::rowVersions));
+                    new Feature(0.3, Features::rowVersions),
+                    new Feature(0.3, Features::largeObjects),
+                    new Feature(0.3, Features::operator),
+                    new Feature(0.3, Features::collation),
+                    new Feature(0.3, Features::gistIndex));
 
     private Features() {}
 
@@ -200,8 +204,9 @@ final class Features {
     private static void rowVersions(Grammar g) {
         String table = g.anyTable();
         String row = "id = " + g.oneOf("1", "2");
+        // The weakest lock lets updates pass, but makes the read wait for DDL as in PostgreSQL.
         String read =
-                "SELECT n, set_config('app.token', xmin::text, true) <> '' FROM %s WHERE %s; "
+                "SELECT n, set_config('app.token', xmin::text, true) <> '' FROM %s WHERE %s FOR KEY SHARE; "
                         .formatted(table, row);
         String unchanged =
                 " WHERE "
@@ -328,6 +333,15 @@ final class Features {
                         + g.oneOf("", "", " WHERE n < 205", " WHERE n < 205 WITH CHECK OPTION");
         g.define(first);
         g.rule("relation", "v", "v");
+        if (first.contains("WHERE")) {
+            // Whether an upsert may update a row that a view hides depends on PostgreSQL's minor
+            // version.
+            g.alternatives("write")
+                    .replaceAll(sql ->
+                            sql.contains("ON CONFLICT")
+                                    ? sql.replace("{relation}", "{table}")
+                                    : sql);
+        }
         g.change(view + "{table}", first, Map.of("relation", "v"));
     }
 
@@ -538,6 +552,54 @@ final class Features {
         }
         g.schema.placement().replaceAll(sql -> sql.replaceFirst("SPLIT AT .*", "SPLIT AT BUCKETS"));
         g.schema.placement().addAll(0, sharding);
+    }
+
+    /// Each update makes a new object, as Hibernate does. In PostgreSQL, concurrent writers of one object fail.
+    private static void largeObjects(Grammar g) {
+        String table = g.anyTable();
+        g.define("ALTER TABLE " + table + " ADD body oid");
+        String read = "SELECT id, lo_get(body) FROM " + table;
+        String write =
+                "UPDATE "
+                        + table
+                        + " SET {set}, body = lo_from_bytea(0, n::text::bytea) WHERE {where}";
+        g.rule("query", read);
+        g.rule("write", write);
+        g.rule("block", write + "; " + read);
+    }
+
+    private static void operator(Grammar g) {
+        g.define(
+                "CREATE FUNCTION exceeds(a int, b int) RETURNS bool IMMUTABLE LANGUAGE "
+                        + g.oneOf("sql AS 'SELECT a > b'", "plpgsql AS 'BEGIN RETURN a > b;END'"));
+        g.define("CREATE OPERATOR >>> (LEFTARG = int, RIGHTARG = int, FUNCTION = exceeds)");
+        g.rule("filter", "n >>> 100", "201 >>> n");
+    }
+
+    /// An indexed column whose values are equal in either case.
+    private static void collation(Grammar g) {
+        String table = g.anyTable();
+        g.define(
+                "CREATE COLLATION anycase (provider = icu, locale = 'und-u-ks-level2', deterministic = false)");
+        g.define("ALTER TABLE " + table + " ADD tag text COLLATE anycase");
+        g.define(
+                "CREATE %sINDEX ON %s (tag)"
+                        .formatted(g.partitioned.contains(table) ? "" : "UNIQUE ", table));
+        g.rule("tag", "'a'", "'A'", "'b'");
+        g.rule("query", "SELECT id, tag FROM " + table + " WHERE tag = {tag}");
+        g.rule("write", "UPDATE " + table + " SET tag = {tag} WHERE id = {old}");
+    }
+
+    private static void gistIndex(Grammar g) {
+        String table = g.anyTable();
+        g.object(
+                "CREATE INDEX spans ON " + table + " USING gist (int4range(n, n + 10))",
+                "DROP INDEX IF EXISTS spans");
+        g.rule(
+                "query",
+                "SELECT id, n FROM "
+                        + table
+                        + " WHERE int4range(n, n + 10) && int4range(110, 202)");
     }
 
     private static void splits(Grammar g) {
