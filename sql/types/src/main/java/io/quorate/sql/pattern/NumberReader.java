@@ -5,11 +5,10 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.pattern.NumberPattern.Element;
 import io.quorate.sql.pattern.NumberPattern.Mark;
 import io.quorate.sql.pattern.NumberPattern.Sign;
-import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Typmods;
-import io.quorate.sql.type.encoding.TypmodCoercion;
 import io.quorate.sql.type.numeric.Numeric;
 import io.quorate.sql.type.numeric.NumericMath;
+import io.quorate.sql.type.numeric.NumericPrecision;
 import java.math.BigDecimal;
 
 /// `to_number`: each mark of the pattern takes what it stands for out of the text, if it is there.
@@ -157,10 +156,7 @@ public final class NumberReader {
         }
         BigDecimal value = new BigDecimal(sign == '-' ? "-" + written : written);
         int modifier = Typmods.ofNumeric(pattern.whole() + fraction, fraction);
-        Numeric number =
-                (Numeric)
-                        TypmodCoercion.coerceToTypmod(
-                                SqlType.NUMERIC.withTypmod(modifier), Numeric.of(value), true);
+        Numeric number = NumericPrecision.fit(modifier, Numeric.of(value));
         return pattern.shift() == 0
                 ? number
                 : number.multiply(NumericMath.power(Numeric.of(10), Numeric.of(-pattern.shift())));

@@ -52,9 +52,7 @@ class SyntaxTreeTest {
                     entry("UtilityStatement.CopyEnd.Program", REFUSED),
                     entry(
                             "UtilityStatement.DeclareCursor#insensitive",
-                            "every cursor is insensitive"),
-                    entry("With.Cycle", REFUSED),
-                    entry("With.Search", REFUSED));
+                            "every cursor is insensitive"));
 
     @Test
     void everyFieldIsReadOrExplained() throws IOException {

@@ -1,19 +1,15 @@
 package io.quorate.sql.type.encoding;
 
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.BitString;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.StringTypes;
-import io.quorate.sql.type.Typmods;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.datetime.IntervalText;
 import io.quorate.sql.type.datetime.ZonedTime;
 import io.quorate.sql.type.numeric.Numeric;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
+import io.quorate.sql.type.numeric.NumericPrecision;
 import org.jspecify.annotations.Nullable;
 
 /// Fits values to a type modifier: a length, a precision or a scale.
@@ -29,7 +25,7 @@ public final class TypmodCoercion {
         return switch (type.kind()) {
             case VARCHAR -> StringTypes.fitVarchar(type, (String) value, explicit);
             case BPCHAR -> StringTypes.fitBpchar(type, (String) value, explicit);
-            case NUMERIC -> fitNumeric(type, (Numeric) value);
+            case NUMERIC -> NumericPrecision.fit(type.typmod(), (Numeric) value);
             case TIME -> DateTimes.roundMicros((Long) value, type.typmod());
             case BIT, VARBIT -> BitStrings.fit(type, (BitString) value, explicit);
             case TIMETZ ->
@@ -71,40 +67,5 @@ public final class TypmodCoercion {
             elements[i] = element == null ? null : coerceToTypmod(elementType, element, explicit);
         }
         return array.withElements(array.elementType(), elements);
-    }
-
-    /// Rounds to the scale; 22003 where more digits stand before the point than there is room for.
-    private static Numeric fitNumeric(SqlType type, Numeric value) {
-        int precision = Typmods.numericPrecision(type.typmod());
-        int scale = Typmods.numericScale(type.typmod());
-        if (!value.isFinite()) {
-            if (value.isNaN()) {
-                return value;
-            }
-            throw fieldOverflow(
-                    "A field with precision "
-                            + precision
-                            + ", scale "
-                            + scale
-                            + " cannot hold an infinite value.");
-        }
-        BigDecimal rounded = value.toBigDecimal().setScale(scale, RoundingMode.HALF_UP);
-        int digitsMax = precision - scale;
-        if (rounded.signum() != 0 && rounded.precision() - rounded.scale() > digitsMax) {
-            throw fieldOverflow(
-                    "A field with precision "
-                            + precision
-                            + ", scale "
-                            + scale
-                            + " must round to an absolute value less than "
-                            + (digitsMax == 0 ? "1" : "10^" + digitsMax)
-                            + ".");
-        }
-        return Numeric.of(rounded);
-    }
-
-    private static QuorateException fieldOverflow(String detail) {
-        return new QuorateException(ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE, "numeric field overflow")
-                .withDetail(detail);
     }
 }
