@@ -61,7 +61,7 @@ class GroupStatementsTest extends SqlOnNodes {
                 .containsExactly(
                         "table \"log\" stays out of co-location group \"shop\" while it has no primary key");
         assertThat(notices("ALTER TABLE notes SET (colocation_group = shop)").getFirst())
-                .contains("the type of its first key column");
+                .contains("the type or collation of its first key column");
         run(
                 1,
                 "ALTER TABLE notes RESET (colocation_group)",
