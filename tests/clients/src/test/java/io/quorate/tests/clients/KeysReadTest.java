@@ -207,7 +207,12 @@ class KeysReadTest {
         assertThat(
                         query(
                                 indexed,
-                                "SELECT count(*) FROM ev WHERE ctid = ANY (ARRAY(SELECT ctid FROM usr LIMIT 3) || '{NULL,\"\",t}')"))
+                                "SELECT count(*) FROM ev WHERE ctid::bytea = ANY (ARRAY(SELECT ctid::bytea FROM usr LIMIT 3) || '{NULL,\"\",t}')"))
+                .containsExactly("0");
+        assertThat(
+                        query(
+                                indexed,
+                                "SELECT count(*) FROM ev WHERE ctid = ANY (ARRAY(SELECT ctid FROM usr LIMIT 3) || '{NULL,\"(0,0)\"}')"))
                 .containsExactly("0");
     }
 

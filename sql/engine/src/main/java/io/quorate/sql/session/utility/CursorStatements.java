@@ -61,6 +61,13 @@ final class CursorStatements {
         StatementHandle statement = portals.planner().prepare(text, declare, types).asInner();
         memory.shareTree(statement);
         RowPortal query = portals.open(statement, values);
+        try {
+            query.declare();
+        } catch (RuntimeException | Error failure) {
+            query.close();
+            throw failure;
+        }
+        // The columns are final only now: the query may have waited for a schema change.
         boolean scrollable = !Boolean.FALSE.equals(declare.scroll());
         List<OutputColumn> visible =
                 Check.present(statement.outputs(), "it is a query").stream()
@@ -74,7 +81,6 @@ final class CursorStatements {
                         query,
                         scrollable);
         try {
-            query.declare();
             if (!query.isStable()) {
                 cursor.materialize();
             }
