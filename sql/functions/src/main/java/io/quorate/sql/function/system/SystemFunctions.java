@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// What functions tell of session, settings, types, sequences and catalog.
 public final class SystemFunctions {
     /// The release of PostgreSQL whose behaviour clients may expect.
-    private static final String VERSION = "PostgreSQL 15.0 (Quorate 0.3.0)";
+    private static final String VERSION = "PostgreSQL 15.0 (Quorate 0.4.0)";
 
     private static final double MICROS_PER_SECOND = 1e6;
 
