@@ -349,6 +349,15 @@ public final class Settings {
         }
     }
 
+    /// Undoes the changes of a failed transaction. Its modes stay until it ends, for AND CHAIN.
+    public void failTransaction() {
+        onRollback.forEach((key, before) -> {
+            if (!TRANSACTION_MODES.contains(key)) {
+                change(key, before);
+            }
+        });
+    }
+
     public Mark mark() {
         if (onRollback.isEmpty()) {
             return Mark.UNCHANGED;

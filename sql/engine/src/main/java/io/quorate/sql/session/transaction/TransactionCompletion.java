@@ -193,6 +193,7 @@ public final class TransactionCompletion {
         guard.end();
         locks.id().end();
         captured.clear();
+        settings.failTransaction();
         rollBack(open, own);
         locks.rollbackTo(0);
     }
