@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.SchemaIndex.Entry;
 import io.quorate.sql.catalog.SchemaIndex.Kind;
 import io.quorate.sql.catalog.SchemaReads.Scope;
+import io.quorate.sql.catalog.part.ArrayTypeNames;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -484,6 +486,24 @@ public final class Schema {
         type = type != null ? type : InformationDomains.owning(arrayOid);
         type = type != null ? type : typeWithPart(arrayOid);
         return type != null && type.arrayOid() == arrayOid ? type : null;
+    }
+
+    /// The name of a type's array type, as the catalogs and the change feed give it.
+    public String arrayNameOf(TypeDescriptor element) {
+        String stem = ArrayTypeNames.stemOf(element.name());
+        SortedMap<Long, String> types = new TreeMap<>(Map.of(element.oid(), element.name()));
+        TypeDescriptor plain =
+                stem.equals(element.name())
+                        ? null
+                        : findTypeOrRowType(element.schema(), stem, List.of());
+        if (plain != null) {
+            types.put(plain.oid(), stem);
+        }
+        for (Object each : having(Entry.key(Kind.TYPE_STEM, element.schema(), stem))) {
+            CatalogObject other = (CatalogObject) each;
+            types.put(other.oid(), other.name());
+        }
+        return ArrayTypeNames.of(element.oid(), types);
     }
 
     /// The domain of that oid; null for 0 and every other type.

@@ -3,6 +3,7 @@ package io.quorate.sql.catalog;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
+import io.quorate.sql.catalog.part.ArrayTypeNames;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
@@ -47,6 +48,8 @@ public record SchemaIndex(
         /// The name of any other object in a schema, with the ordinal of its [CatalogKind] as the oid.
         OBJECT,
         CONSTRAINT,
+        /// The [stem][ArrayTypeNames#stemOf] of the name of a type, table or view, where it differs from the name.
+        TYPE_STEM,
         /// The oid of a partition, index or constraint, or of the array type or relation of a type.
         PART,
         /// The oid of a cast's source type.
@@ -195,6 +198,11 @@ public record SchemaIndex(
                                         owner));
                 default -> throw new IllegalArgumentException("no descriptor: " + descriptor);
             }
+            if (descriptor instanceof TypeDescriptor type) {
+                stem(type.schema(), type.name());
+            } else if (descriptor instanceof Relation relation) {
+                stem(relation.schema(), relation.name());
+            }
             parts.forEach(part -> name(Kind.RELATION, part.schema(), part.name()));
             partsOf(descriptor).forEach(oid -> all.add(new Entry(Kind.PART, oid, "", "", owner)));
             if (descriptor instanceof CatalogObject object) {
@@ -269,6 +277,13 @@ public record SchemaIndex(
             }
             table.checks().forEach(check -> name(Kind.CONSTRAINT, table.schema(), check.name()));
             table.foreignKeys().forEach(key -> name(Kind.CONSTRAINT, table.schema(), key.name()));
+        }
+
+        private void stem(String schema, String name) {
+            String stem = ArrayTypeNames.stemOf(name);
+            if (!stem.equals(name)) {
+                name(Kind.TYPE_STEM, schema, stem);
+            }
         }
 
         private void name(Kind kind, String schema, String name) {

@@ -200,7 +200,7 @@ public final class InformationColumns {
         TypeDescriptor element = DeclaredDomains.ofElements(declared, schema);
         if (element != null) {
             row.set(prefix + "_schema", element.schema())
-                    .set(prefix + "_name", "_" + element.name());
+                    .set(prefix + "_name", schema.arrayNameOf(element));
         }
     }
 
@@ -213,7 +213,7 @@ public final class InformationColumns {
                         made != null && element == null ? "USER-DEFINED" : dataType(type))
                 .setDatabase(prefix + "_catalog")
                 .set(prefix + "_schema", made == null ? Schema.PG_CATALOG : made.schema())
-                .set(prefix + "_name", type.name());
+                .set(prefix + "_name", element == null ? type.name() : schema.arrayNameOf(element));
     }
 
     private static String dataType(SqlType type) {

@@ -147,7 +147,11 @@ public final class InformationRoutines {
                                 : view != null ? view.schema() : Schema.PG_CATALOG;
         return row.setDatabase(prefix + "_catalog")
                 .set(prefix + "_schema", namespace)
-                .set(prefix + "_name", made == null ? type.name() : made.name())
+                .set(
+                        prefix + "_name",
+                        made != null
+                                ? made.name()
+                                : element != null ? schema.arrayNameOf(element) : type.name())
                 .set(
                         "data_type",
                         made == null && type.isArray()

@@ -209,7 +209,7 @@ public final class ObjectIdentities {
         String text = RoutineTypes.format(oid, schema, NO_PATH);
         TypeDescriptor element = schema.typeOfElements(oid);
         if (element != null) {
-            return new Identity("type", element.schema(), "_" + element.name(), text);
+            return new Identity("type", element.schema(), schema.arrayNameOf(element), text);
         }
         TypeDescriptor made = schema.typeOrRowType(oid);
         if (made != null) {

@@ -120,7 +120,7 @@ public final class TypeFamily {
             type(rows, array, TypeTable.ofArray(made.oid()))
                     .set("oid", made.arrayOid())
                     .set("typowner", RoleFamily.owner(schema, made.oid()))
-                    .set("typname", arrayName(schema, made))
+                    .set("typname", schema.arrayNameOf(made))
                     .set(
                             "typcollation",
                             CollationFamily.oid(
@@ -129,18 +129,6 @@ public final class TypeFamily {
                     .set("typnamespace", namespace);
         }
         return row;
-    }
-
-    /// The type's name after as many underscores as keep it apart from other types and their arrays.
-    private static String arrayName(Schema schema, TypeDescriptor element) {
-        String name = element.name();
-        // Each type on the way needs a longer name for its own array.
-        for (int unnamedArrays = 1; unnamedArrays > 0; ) {
-            name = "_" + name;
-            unnamedArrays +=
-                    schema.findTypeOrRowType(element.schema(), name, List.of()) == null ? -1 : 1;
-        }
-        return name;
     }
 
     private static RowSet.Row type(RowSet rows, SqlType type, TypeTable.Entry entry) {

@@ -126,7 +126,7 @@ public record Layout(List<Table> tables, List<Route> routes) {
                                 ? column.domain()
                                 : oid);
         if (element != null) {
-            return new TypeName(element.schema(), "_" + element.name());
+            return new TypeName(element.schema(), schema.arrayNameOf(element));
         }
         TypeDescriptor made = schema.typeOrRowType(oid);
         return made != null

@@ -13,7 +13,7 @@ import java.util.Locale;
 /// stands behind it.
 public final class Lexer implements LexicalErrors {
     /// PostgreSQL's NAMEDATALEN - 1.
-    private static final int NAME_BYTES_MAX = 63;
+    public static final int NAME_BYTES_MAX = 63;
 
     private static final String OPERATOR_CHARACTERS = "~!@#^&|`?+-*/%<>=";
     private static final String SYMBOL_CHARACTERS = ",()[].;:+-*/%^<>=";
@@ -199,14 +199,19 @@ public final class Lexer implements LexicalErrors {
     }
 
     public static String truncated(String name) {
-        if (name.length() * 3 <= NAME_BYTES_MAX) {
+        return truncated(name, NAME_BYTES_MAX);
+    }
+
+    /// The longest prefix of whole characters that fits in so many bytes of UTF-8.
+    public static String truncated(String name, int bytesMax) {
+        if (name.length() * 3 <= bytesMax) {
             return name;
         }
         int bytes = 0;
         for (int i = 0; i < name.length(); ) {
             int character = name.codePointAt(i);
             bytes += Character.toString(character).getBytes(StandardCharsets.UTF_8).length;
-            if (bytes > NAME_BYTES_MAX) {
+            if (bytes > bytesMax) {
                 return name.substring(0, i);
             }
             i += Character.charCount(character);

@@ -62,6 +62,28 @@ class ReplicationSlotsTest {
     }
 
     @Test
+    void anArrayTypeHasItsNameInTheCatalog() {
+        world.run(
+                world.env(),
+                () -> {
+                    run(
+                            "CREATE TYPE mood AS ENUM ()",
+                            "CREATE TYPE _mood AS ENUM ()",
+                            "CREATE TABLE t (moods mood[])",
+                            "CREATE PUBLICATION p FOR TABLE t",
+                            CREATE,
+                            "INSERT INTO t VALUES ('{}')");
+                    assertThat(
+                                    run(
+                                            KINDS.replace(
+                                                    "chr(get_byte(data, 0))",
+                                                    "encode(data, 'escape')")))
+                            .asString()
+                            .contains("public\\000__mood\\000");
+                });
+    }
+
+    @Test
     void aTransactionWithAnOlderSchemaLogsOrFails() {
         world.run(
                 world.env(),
