@@ -213,10 +213,11 @@ final class Conversation {
 
     private Outcome runSimple(Prepared prepared) {
         descriptions.parsed(prepared);
-        Portals.Entry bound = portals.bind("", prepared, List.of(), new boolean[0], Portals.TEXT);
+        int[] formats = session.fetchesBinary(prepared) ? Portals.BINARY : Portals.TEXT;
+        Portals.Entry bound = portals.bind("", prepared, List.of(), new boolean[0], formats);
         try (Portal portal = bound.portal()) {
             if (portal.returnsRows()) {
-                descriptions.write(prepared, portal.columns(), Portals.TEXT);
+                descriptions.write(prepared, portal.columns(), formats);
             }
             return run(bound, 0);
         }

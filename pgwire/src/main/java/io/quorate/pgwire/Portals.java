@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// The portals that a connection has bound, with their result formats. The session decides when they end.
 final class Portals {
     static final int[] TEXT = {};
+    static final int[] BINARY = {1};
 
     private final Session session;
     private final Map<String, Entry> bound = new LinkedHashMap<>();

@@ -56,6 +56,11 @@ public interface Session extends AutoCloseable {
         return null;
     }
 
+    /// Whether the statement is a FETCH from a BINARY cursor, whose rows the simple protocol sends in binary format.
+    default boolean fetchesBinary(Prepared prepared) {
+        return false;
+    }
+
     /// The statement with the columns that it would return now. Throws FEATURE_NOT_SUPPORTED if a schema
     /// change has changed those of a query.
     default Prepared revalidate(Prepared prepared) {

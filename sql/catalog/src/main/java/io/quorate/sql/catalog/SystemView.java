@@ -119,7 +119,12 @@ public record SystemView(
     ///
     /// @param micros when it was opened; microseconds since 2000-01-01 UTC
     public record OpenCursor(
-            String name, String text, boolean holdable, boolean scrollable, long micros) {}
+            String name,
+            String text,
+            boolean holdable,
+            boolean binary,
+            boolean scrollable,
+            long micros) {}
 
     /// A setting of the session, for `pg_settings`.
     ///

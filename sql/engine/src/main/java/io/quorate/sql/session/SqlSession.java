@@ -391,6 +391,11 @@ public final class SqlSession
         return cursors.find(name);
     }
 
+    @Override
+    public boolean fetchesBinary(Prepared prepared) {
+        return cursors.fetchesBinary((StatementHandle) prepared);
+    }
+
     private @Nullable Object[] decode(
             StatementHandle handle, List<@Nullable ByteSlice> values, boolean[] binary) {
         noteStatement();

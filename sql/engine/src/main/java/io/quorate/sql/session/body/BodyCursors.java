@@ -49,7 +49,8 @@ final class BodyCursors implements TransactionListener {
             chosen = "<unnamed portal " + ++unnamed + ">";
         }
         cursors.requireFree(chosen);
-        DeclaredCursor cursor = new DeclaredCursor(cursors, chosen, description, source, scrolls);
+        DeclaredCursor cursor =
+                new DeclaredCursor(cursors, chosen, description, source, scrolls, false);
         try {
             if (source instanceof QueryPortal query) {
                 query.declare();

@@ -144,6 +144,13 @@ public final class Cursors implements PortalOwner, TransactionListener {
         return entry == null ? null : entry.portal();
     }
 
+    /// Whether the statement is a FETCH from a BINARY cursor.
+    public boolean fetchesBinary(StatementHandle handle) {
+        NamedPortal cursor =
+                utilityOf(handle) instanceof Fetch fetch ? find(fetch.cursor().text()) : null;
+        return cursor != null && cursor.isBinary();
+    }
+
     /// 34000 where there is none.
     public NamedPortal require(String name) {
         NamedPortal portal = find(name);
@@ -183,6 +190,7 @@ public final class Cursors implements PortalOwner, TransactionListener {
                                 name,
                                 text,
                                 holdable,
+                                portal.isBinary(),
                                 portal.isScrollable(),
                                 portal.openedMicros()));
             }

@@ -39,6 +39,7 @@ public final class DeclaredCursor extends NamedPortal {
 
     private final Workspace workspace;
     private final boolean scrollable;
+    private final boolean binary;
 
     /// 0 before the first row, the number of rows plus one after the last.
     private long position;
@@ -54,12 +55,18 @@ public final class DeclaredCursor extends NamedPortal {
     private @Nullable Object @Nullable [] current;
 
     public DeclaredCursor(
-            PortalOwner owner, String name, Prepared query, Portal source, boolean scrollable) {
+            PortalOwner owner,
+            String name,
+            Prepared query,
+            Portal source,
+            boolean scrollable,
+            boolean binary) {
         super(owner, name, query);
         this.source = source;
         this.workspace = owner.openWorkspace();
         this.rows = workspace.holdRows();
         this.scrollable = scrollable;
+        this.binary = binary;
     }
 
     @Override
@@ -89,6 +96,11 @@ public final class DeclaredCursor extends NamedPortal {
     @Override
     public boolean isScrollable() {
         return scrollable;
+    }
+
+    @Override
+    boolean isBinary() {
+        return binary;
     }
 
     @Override

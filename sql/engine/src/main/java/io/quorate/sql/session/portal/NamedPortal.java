@@ -37,6 +37,10 @@ public abstract sealed class NamedPortal implements Portal permits BoundPortal, 
         return false;
     }
 
+    boolean isBinary() {
+        return false;
+    }
+
     public String name() {
         return name;
     }

@@ -7,7 +7,6 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.resolve.CursorRows;
 import io.quorate.sql.bind.scope.DeclaredParameters;
-import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.portal.Cursors;
@@ -79,7 +78,8 @@ final class CursorStatements {
                         name,
                         StatementHandle.ofUtility(session, declare.query(), text, visible),
                         query,
-                        scrollable);
+                        scrollable,
+                        declare.binary());
         try {
             if (!query.isStable()) {
                 cursor.materialize();
@@ -97,9 +97,6 @@ final class CursorStatements {
     }
 
     private static void refuseUnsupported(UtilityStatement.DeclareCursor declare) {
-        if (declare.binary()) {
-            throw DdlErrors.unsupported("a BINARY cursor", declare.position());
-        }
         Query query = declare.query();
         if (Binder.changesData(query)) {
             throw new QuorateException(

@@ -268,7 +268,7 @@ public final class ClusterFamily {
                     .set("name", cursor.name())
                     .set("statement", PasswordText.redacted(cursor.text()))
                     .set("is_holdable", cursor.holdable())
-                    .set("is_binary", false)
+                    .set("is_binary", cursor.binary())
                     .set("is_scrollable", cursor.scrollable())
                     .set("creation_time", cursor.micros());
         }
