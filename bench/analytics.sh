@@ -97,7 +97,7 @@ load=$(cut -d' ' -f1 /proc/loadavg)
 for each in $measures; do
   echo "Measuring $each" >&2
   for ((round = 1; round <= rounds; round++)); do
-    for side in Quorate PostgreSQL; do measure "$side" "$each"; done
+    for side in Quorate PostgreSQL; do alone "$side" measure "$side" "$each"; done
   done
 done
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # An application's rows and statements: one client on the leading node of three processes, against PostgreSQL with two
 # synchronous standbys. Prints Markdown, with progress on stderr, and fails if the two answer differently.
+# The resting system is paused with SIGSTOP, also one at NODE_PORTS or PG_PORTS.
 #
 #   bench/application.sh          measures; about five minutes
 #   bench/application.sh load     only loads the tables, into the servers at NODE_PORTS and PG_PORTS
@@ -26,7 +27,7 @@
 #   POSTGRES=yes          or no, for Quorate alone
 #   QUORATE=COMMAND       the build to measure
 #   NODE_PORTS="1 2 3"    uses these running Quorate nodes, in the order of their ids, without a restart, and
-#   PG_PORTS=1            this running PostgreSQL: on 127.0.0.1, with user `quorate` and DATABASE=quorate. Loading
+#   PG_PORTS="1 2 3"      this running PostgreSQL, primary first: on 127.0.0.1, with user `quorate` and DATABASE=quorate. Loading
 #                         replaces the workload's tables there, and measuring resets pg_stat_statements
 #   LOAD=yes              or no, if the running servers have the same rows from an earlier run
 #   PGJDBC=JAR            by default the one in the local Maven repository
@@ -84,7 +85,7 @@ if [ "$postgres" = no ]; then
   unset PG_PORTS
 elif [ -z "${PG_PORTS:-}" ]; then
   start_postgres
-  export PG_PORTS=$pg_port
+  export PG_PORTS="$pg_port $((pg_port + 1)) $((pg_port + 2))"
 fi
 
 load_statements() { client load; }

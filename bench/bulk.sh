@@ -48,10 +48,10 @@ compare() { # name, function, its arguments after the port
   local ours
   settle
   port=$(leading_port)
-  "$2" "$port" "${@:3}"
+  alone Quorate "$2" "$port" "${@:3}"
   ours=$millis
   settle
-  "$2" "$pg_port" "${@:3}"
+  alone PostgreSQL "$2" "$pg_port" "${@:3}"
   print_row "$1" "$ours" "$millis"
 }
 

@@ -103,7 +103,7 @@ measure() { # part
   for side in Quorate PostgreSQL; do
     echo "$side:"
     connection=(-h 127.0.0.1 -p "${ports[$side]}" -U quorate)
-    "$1"
+    alone "$side" "$1"
   done
 }
 

@@ -64,13 +64,20 @@ latency() { # side kind seconds clients; prints milliseconds for each statement 
     awk '$1 == "tps" { print 1000 / $3 }'
 }
 
+build() { # side kind
+  local began
+  began=$(date +%s%3N)
+  talk "$1" "create index doc_$2 on doc using gin (${index[$2]})"
+  note "Build, $2" "$1" $(($(date +%s%3N) - began))
+}
+
 repeat() { # measure kind clients
   local round side milliseconds
   latency Quorate "$2" "$warm_up" "$3" >/dev/null
   latency PostgreSQL "$2" 1 "$3" >/dev/null
   for ((round = 1; round <= rounds; round++)); do
     for side in $sides; do
-      milliseconds=$(latency "$side" "$2" "$seconds" "$3")
+      milliseconds=$(alone "$side" latency "$side" "$2" "$seconds" "$3")
       note "$1" "$side" "$milliseconds"
     done
   done
@@ -89,9 +96,7 @@ for ((round = 1; round <= builds; round++)); do
   for kind in $kinds; do
     for side in $sides; do
       if ((round > 1)); then talk "$side" "drop index doc_$kind"; fi
-      began=$(date +%s%3N)
-      talk "$side" "create index doc_$kind on doc using gin (${index[$kind]})"
-      note "Build, $kind" "$side" $(($(date +%s%3N) - began))
+      alone "$side" build "$side" "$kind"
     done
   done
 done

@@ -44,7 +44,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 refuse() { echo "oltp.sh: $*" >&2; exit 2; }
-oltp() { python3 -B bench/oltp "$@"; }
+oltp() { PYTHONPATH=bench python3 -B bench/oltp "$@"; }
 
 action=${1:-measure}
 postgres=${POSTGRES:-yes}

@@ -1,6 +1,6 @@
 # Sourced by the benchmarks that talk to servers: PostgreSQL with two synchronous standbys on $pg_port and
 # Quorate with three nodes on $q_port, both empty, in folders that are gone when the script ends. Both have
-# two durable copies of three before they answer a commit.
+# two durable copies of three before they answer a commit. Pausing a side needs Linux and iproute2.
 #
 # A script that sets `kept` to a folder before it sources this file gets the servers of its last run there, with
 # their data and ports.
@@ -31,6 +31,7 @@ stop_quorate() {
 
 finish() {
   local folder mode=immediate
+  resume || true
   if [ -n "${kept:-}" ]; then mode=fast; fi
   for folder in s1 s2 p; do
     if [ -e "$work/$folder/postmaster.pid" ]; then
@@ -61,6 +62,26 @@ P
 
 ask() { # port database statement
   psql -qXAt -h 127.0.0.1 -p "$1" -U quorate -d "$2" -c "$3"
+}
+
+pause() { # ports; until `resume`, or the end of the script
+  coproc pauser { exec python3 -B bench/processes.py "$@"; }
+  read -r _ <&"${pauser[0]}"
+}
+
+resume() {
+  local pid=${pauser_PID:-} input=${pauser[1]:-}
+  if [ -z "$pid" ]; then return; fi
+  exec {input}>&-
+  wait "$pid"
+}
+
+alone() { # side command; runs it while the other side is paused
+  local first=$q_port
+  if [ "$1" = Quorate ]; then first=$pg_port; fi
+  pause "$first" $((first + 1)) $((first + 2))
+  "${@:2}"
+  resume
 }
 
 create_postgres() {

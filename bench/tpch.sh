@@ -46,4 +46,4 @@ done
 
 echo
 # shellcheck disable=SC2086 # a word for each query
-python3 bench/tpch/compare.py "$q_port" "$pg_port" "$rounds" "$timeout" $queries
+PYTHONPATH=bench python3 -B bench/tpch/compare.py "$q_port" "$pg_port" "$rounds" "$timeout" $queries

@@ -46,13 +46,14 @@ final class Measurement {
         for (int done = 0;
                 timed ? System.nanoTime() < end : done < settings.passes();
                 done += PASSES_PER_ROUND) {
-            List<Sample> round =
-                    passes(
-                            timed
-                                    ? PASSES_PER_ROUND
-                                    : Math.min(PASSES_PER_ROUND, settings.passes() - done));
+            int left = timed ? PASSES_PER_ROUND : settings.passes() - done;
+            quorate.followLeader(workload.tables().keySet());
+            List<Sample> round;
+            try (var _ = new Pause(Settings.words("PG_PORTS"))) {
+                round = passes(Math.min(PASSES_PER_ROUND, left));
+            }
             ours.addAll(round);
-            theirs.addAll(repeat(round));
+            theirs.addAll(measurePostgres(round));
         }
         String title = timed ? "Warm, after " + settings.warmSeconds() + " s" : "Without a warm-up";
         new Report(settings, ours, theirs).print(title, quorate.planning());
@@ -67,7 +68,7 @@ final class Measurement {
         Server.Planning planning = quorate.planning();
         List<Sample> after = runUntil(start, settings.warmSeconds());
         catchUp(before);
-        new Report(settings, early, repeat(early))
+        new Report(settings, early, measurePostgres(early))
                 .print("After " + settings.earlySeconds() + " s", planning);
         catchUp(after);
     }
@@ -109,6 +110,12 @@ final class Measurement {
                         .filter(sample ->
                                 sample.kind().writes() || sample.seed() % WARM_UP_READ_SAMPLE == 0)
                         .toList());
+    }
+
+    private List<Sample> measurePostgres(List<Sample> samples) throws SQLException {
+        try (var _ = new Pause(postgres.isEmpty() ? List.of() : Settings.words("NODE_PORTS"))) {
+            return repeat(samples);
+        }
     }
 
     private List<Sample> repeat(List<Sample> samples) throws SQLException {

@@ -47,14 +47,16 @@ time_dump() {
 measure_large() {
   local round measure side measures=cold
   for ((round = 0; round <= rounds; round++)); do
-    follow_leader
     for measure in $measures; do
       for side in Quorate ${PG_PORTS:+PostgreSQL}; do
+        # shellcheck disable=SC2086 # a word for each port
+        if [ "$side" = Quorate ]; then follow_leader; pause ${PG_PORTS:-}; else pause $NODE_PORTS; fi
         case $measure in
           cold | first) update_large "$side" "$round"; time_group "$side" ;;
           again) time_group "$side" ;;
           dump) time_dump "$side" ;;
         esac >>"$work/$measure.$side"
+        resume
         echo "Round $round, $measure, $side: $(tail -n 1 "$work/$measure.$side") ms" >&2
       done
       if [ -n "${PG_PORTS:-}" ] && ! diff "$work/answer.PostgreSQL" "$work/answer.Quorate" >&2; then

@@ -20,11 +20,11 @@ import scenarios
 import settings
 import topologies
 from clients import Sample
+from processes import RECOVERY_SECONDS, Failure, paused
 from report import Record, Report
 from scenarios import Figure
-from servers import BASELINE, Failure, System, paused
+from servers import BASELINE, System
 
-LEAD_IN_SECONDS = 3  # of unmeasured load after a pause, while leases are renewed and standbys reconnect
 WARM_UP_STEP_SECONDS = 8
 WARM_COMPILER_CORES = 0.15
 
@@ -92,7 +92,7 @@ def rounds(workload: str, names: list[str], is_fresh: bool, quorate: System,
         return topologies.arrange(topology, system, datasets.OF_WORKLOAD.get(workload)) if system.is_quorate else system
 
     def alone(system: System) -> AbstractContextManager[None]:
-        return paused([other for other in (*others, quorate) if other is not system])
+        return paused({pid for other in (*others, quorate) if other is not system for pid in other.pids})
 
     if workload in SCENARIOS:
         scenario, count = SCENARIOS[workload]
@@ -114,7 +114,7 @@ def rounds(workload: str, names: list[str], is_fresh: bool, quorate: System,
     for _ in range(settings.ROUNDS):
         for system in (*others, quorate):
             with alone(system):
-                RATES[workload](system, LEAD_IN_SECONDS)
+                RATES[workload](system, RECOVERY_SECONDS)  # not measured
                 samples = {topology: RATES[workload](arranged(topology, system), settings.SECONDS)
                            for topology in (names if system.is_quorate else [first])}
             yield from ((topology, system, figures_of(samples.get(topology, samples[first]))) for topology in names)

@@ -11,7 +11,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 import settings
-from servers import HOST, Failure, Meter, System, Usage, login, run
+from processes import Failure
+from servers import HOST, Meter, System, Usage, login, run
 
 
 class Sample(NamedTuple):

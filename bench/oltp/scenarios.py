@@ -10,7 +10,8 @@ from typing import Literal, NamedTuple
 
 import clients
 import settings
-from servers import Failure, System, login, psql, run
+from processes import Failure
+from servers import System, login, psql, run
 
 ROWS_LEFT = 10
 READS = 20

@@ -3,13 +3,12 @@
 import copy
 import os
 import re
-import signal
 import subprocess
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
+
+from processes import Failure, family_ticks, listener
 
 POSTGRES = "PostgreSQL"
 QUORATE = "Quorate"
@@ -23,10 +22,6 @@ COUNTERS = {
     "messages": "quorate_network_messages_total",
     "fsyncs": "quorate_raftstore_fsyncs_total",
 }
-
-
-class Failure(Exception):
-    """A client failed or a check of the data did."""
 
 
 def run(command: list[str], stdin: str = "", env: dict[str, str] | None = None) -> str:
@@ -51,7 +46,7 @@ class System:
         if not re.fullmatch(r"[\d ]+", ports):
             raise Failure(f"ports are numbers with spaces between them, not '{ports}'")
         every_port = [int(port) for port in ports.split()]
-        self.pids = {_listener(port) for port in every_port}
+        self.pids = {listener(port) for port in every_port}
         self.is_quorate = QUORATE in psql(every_port[0], "select version()")
         self.name = name if self.is_quorate else POSTGRES
         self.ports = every_port if self.is_quorate else every_port[:1] * 3  # one for each client process
@@ -106,24 +101,6 @@ class System:
         return sums
 
 
-@contextmanager
-def paused(systems: list[System]) -> Iterator[None]:
-    """Suspends the systems' processes, so that their background work waits for their own next round."""
-    pids = {pid for system in systems for pid in system.pids}
-    try:
-        _signal(pids, signal.SIGSTOP)  # first, so that no child starts later
-        _signal(set(_family_ticks(pids)), signal.SIGSTOP)
-        yield
-    finally:
-        _signal(set(_family_ticks(pids)), signal.SIGCONT)
-
-
-def _signal(pids: set[int], number: signal.Signals) -> None:
-    for pid in pids:
-        with suppress(ProcessLookupError):  # a backend whose client has left
-            os.kill(pid, number)
-
-
 class Usage(NamedTuple):
     seconds: float
     cpu_seconds: float  # of the server's processes
@@ -151,35 +128,14 @@ class Meter:
                 _cpu_seconds({os.getpid()}), _machine_cpu_seconds())
 
 
-def _listener(port: int) -> int:
-    found = re.search(r"pid=(\d+)", run(["ss", "-Hltnp", f"sport = :{port}"]))
-    if not found:
-        raise Failure(f"no process that this user can see listens on port {port}")
-    return int(found[1])
-
-
 def _cpu_seconds(pids: set[int]) -> float:
     """Of these processes and their children, running or ended."""
-    before = _family_ticks(pids)
+    before = family_ticks(pids)
     while True:  # a child that ends during a scan would count twice or not at all
-        now = _family_ticks(pids)
+        now = family_ticks(pids)
         if now.keys() == before.keys():
             return sum(now.values()) / TICKS_PER_SECOND
         before = now
-
-
-def _family_ticks(pids: set[int]) -> dict[int, int]:
-    ticks = {}
-    for pid in (int(name) for name in os.listdir("/proc") if name.isdecimal()):
-        try:
-            fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-        except (FileNotFoundError, ProcessLookupError):
-            continue
-        if pid in pids or int(fields[1]) in pids:
-            ticks[pid] = sum(map(int, fields[11:15]))  # utime, stime, cutime, cstime
-    if not pids <= ticks.keys():
-        raise Failure(f"server process {min(pids - ticks.keys())} has ended")
-    return ticks
 
 
 def _machine_cpu_seconds() -> float:

@@ -4,7 +4,8 @@ import re
 from collections import Counter
 
 from datasets import Dataset
-from servers import Failure, System
+from processes import Failure
+from servers import System
 
 TITLES = {
     "one": "one process",

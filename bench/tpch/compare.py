@@ -3,6 +3,8 @@ the planner's row counts from the real ones?
 
     compare.py QUORATE_PORT POSTGRESQL_PORT ROUNDS TIMEOUT_SECONDS QUERY...
 
+Each port is the first of three. The resting side is paused.
+
 The q-error of a node of a plan is max(estimated / actual, actual / estimated), both at least 1, as in Leis et
 al., "How Good Are Query Optimizers, Really?" (VLDB 2015).
 """
@@ -14,6 +16,8 @@ import re
 import statistics
 import subprocess
 import sys
+
+from processes import resting
 
 HERE = pathlib.Path(__file__).parent
 
@@ -95,7 +99,8 @@ def main():
             for side, port in sides.items():
                 if times[side] and answers[side] is None:
                     continue
-                answers[side], took = run(port, query, timeout)
+                with resting(int(other) + n for other in ports if other != port for n in range(3)):
+                    answers[side], took = run(port, query, timeout)
                 times[side].append(took)
         worst = {}
         for side, port in sides.items():
