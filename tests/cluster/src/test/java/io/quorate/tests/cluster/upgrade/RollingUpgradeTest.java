@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.GrowingCluster;
 import io.quorate.tests.cluster.Sql;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Upgrades three node processes of an earlier [Release] one by one, as docs/upgrading.md describes. A [Workload]
-/// writes throughout, and each mix of releases serves all of [Traffic].
+/// writes throughout, and each mix of releases serves all of [Traffic]. From 0.3.0 on, a [SlotConsumer] streams throughout too.
 @EnabledIf("isAskedFor")
 final class RollingUpgradeTest {
     private static final List<Integer> NODES = List.of(1, 2, 3);
@@ -42,6 +43,7 @@ final class RollingUpgradeTest {
     private final Path directory;
     private final GrowingCluster cluster;
     private final List<String> urls;
+    private SlotConsumer slot;
 
     RollingUpgradeTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
@@ -55,6 +57,9 @@ final class RollingUpgradeTest {
 
     @AfterEach
     void endNodes() {
+        if (slot != null) {
+            slot.close();
+        }
         cluster.close();
     }
 
@@ -80,6 +85,9 @@ final class RollingUpgradeTest {
         Traffic traffic = new Traffic(urls);
         String backups = directory.resolve("backups").toString();
         try (Workload workload = new Workload(urls, directory.resolve("notes"))) {
+            if (ClusterFeature.LOGICAL_REPLICATION.isActiveAt(from)) {
+                slot = new SlotConsumer(urls);
+            }
             workload.start();
             Subprocess.run(
                     0,
@@ -111,6 +119,7 @@ final class RollingUpgradeTest {
             serves(traffic, workload, to, to, to);
             workload.stop();
             workload.check(cluster.url(3));
+            awaitSlot();
         } catch (AssertionError | SQLException failure) {
             NODES.forEach(
                     node -> System.err.println("node " + node + " said:\n" + cluster.said(node)));
@@ -168,7 +177,7 @@ final class RollingUpgradeTest {
     }
 
     /// @param newest the newest cluster version that each node allows
-    private void serves(Traffic traffic, Workload workload, int... newest) {
+    private void serves(Traffic traffic, Workload workload, int... newest) throws SQLException {
         int version = IntStream.of(newest).min().orElseThrow();
         List<String> releases = IntStream.of(newest).mapToObj(String::valueOf).toList();
         for (String url : urls) {
@@ -183,7 +192,14 @@ final class RollingUpgradeTest {
         }
         traffic.run(version);
         workload.awaitWrites(50);
+        awaitSlot();
         NODES.forEach(this::assertNoTrouble);
+    }
+
+    private void awaitSlot() throws SQLException {
+        if (slot != null) {
+            slot.awaitCommitted();
+        }
     }
 
     /// A running statement learns why it ends, and the next look at the nodes shows that this one is gone.

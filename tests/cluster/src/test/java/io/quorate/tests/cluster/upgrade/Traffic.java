@@ -63,6 +63,7 @@ final class Traffic {
         // Once, since it leaves dozens of regions that a rebuilt node has to get.
         onFirstNodes(1, "large statements", this::largeStatements);
         onEachNode("tenants", (a, b) -> tenants(a, b, clusterVersion));
+        onEachNode("additions of version 4", (a, b) -> additions(a, b, clusterVersion));
         onEachNode("roles and databases", this::rolesAndDatabases);
         onEachNode("definitions", this::definitions);
         onEachNode("earlier definitions", this::earlierDefinitions);
@@ -307,6 +308,31 @@ final class Traffic {
         b.run(
                 "ADMIN CHECK TABLE %s_order".formatted(name),
                 "DROP TABLE %1$s_order, %1$s".formatted(name));
+    }
+
+    /// No node stores what an older one could not read. From version 4 each statement works.
+    private void additions(Client a, Client b, int clusterVersion) throws SQLException {
+        String name = newName();
+        boolean isActive = ClusterFeature.LARGE_OBJECTS.isActiveAt(clusterVersion);
+        for (String statement :
+                List.of(
+                        "SELECT lo_from_bytea(0, '%s')",
+                        "CREATE TYPE %s AS RANGE (subtype = float8)",
+                        "CREATE COLLATION %s (provider = icu, locale = 'und-u-ks-level2', deterministic = false)",
+                        "CREATE SUBSCRIPTION %s CONNECTION 'host=127.0.0.1 user=nobody' PUBLICATION p WITH (connect = false)")) {
+            String state = a.sqlState(statement.formatted(name));
+            // An old node may not know the syntax or the function.
+            if (isActive || !List.of("42601", "42883").contains(state)) {
+                expect(state, isActive ? Client.SUCCESS : "0A000");
+            }
+        }
+        if (isActive) {
+            String writer = "SELECT xmin FROM account WHERE id = 8";
+            String before = a.value(writer);
+            assertThat(b.value(touch(8) + " AND xmin = '%s' RETURNING xmin".formatted(before)))
+                    .isNotEqualTo(before)
+                    .isEqualTo(a.value(writer));
+        }
     }
 
     private void rolesAndDatabases(Client a, Client b) throws SQLException {
