@@ -558,7 +558,7 @@ final class Features {
     private static void largeObjects(Grammar g) {
         String table = g.anyTable();
         g.define("ALTER TABLE " + table + " ADD body oid");
-        String read = "SELECT id, lo_get(body) FROM " + table;
+        String read = "SELECT id, encode(lo_get(body), 'escape') FROM " + table;
         String write =
                 "UPDATE "
                         + table
