@@ -1,5 +1,6 @@
 package io.quorate.server.migrate;
 
+import io.quorate.common.env.Tasks;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ final class Cutover {
                         AND (pid IS NULL OR pid IN (SELECT pid FROM pg_stat_activity WHERE backend_xid IS NOT NULL AND usesysid IS NOT NULL))
                     """;
 
+    private final Tasks tasks;
     private final SqlClient source;
     private final SourceLock lock;
     private final SqlClient target;
@@ -42,11 +44,13 @@ final class Cutover {
     private final Set<List<String>> before = new HashSet<>();
 
     Cutover(
+            Tasks tasks,
             SqlClient source,
             SourceLock lock,
             SqlClient target,
             boolean skipsRefused,
             Consumer<String> out) {
+        this.tasks = tasks;
         this.source = source;
         this.lock = lock;
         this.target = target;
@@ -59,7 +63,7 @@ final class Cutover {
         List<List<String>> sequences = sequences();
         before.addAll(sequences);
         before.addAll(source.rows(COUNTERS));
-        Thread.sleep(OBSERVATION);
+        tasks.sleepNanos(OBSERVATION.toNanos());
         requireUnwritten();
         source.execute("SET lock_timeout = " + SourceLock.WAIT_MILLIS);
         lock.acquire(out);
@@ -133,7 +137,7 @@ final class Cutover {
             }
             FutureTask<Checksum.Total> reading =
                     new FutureTask<>(() -> table.checksum(source, table.columns()));
-            Thread.startVirtualThread(reading);
+            tasks.start("migrate-checksum", reading);
             Checksum.Total actual = table.checksum(target, table.columns());
             Checksum.Total expected = await(reading);
             if (!actual.equals(expected) && !complete.contains(table.name())) {

@@ -13,6 +13,8 @@ final class Findings {
     enum Kind {
         /// The migration cannot run.
         BLOCKER,
+        /// A role may be able to do more after the move than before it.
+        ACCESS,
         /// Quorate refuses an object; the migration can run without it.
         REFUSED,
         /// Something works differently, or is not moved.
@@ -20,6 +22,7 @@ final class Findings {
     }
 
     private final Map<Kind, Map<String, Set<String>>> found = new EnumMap<>(Kind.class);
+    private final Restrictions restrictions = new Restrictions();
 
     void add(Kind kind, String message, String object) {
         found.computeIfAbsent(kind, _ -> new LinkedHashMap<>())
@@ -46,6 +49,12 @@ final class Findings {
             return true;
         } catch (SQLException failure) {
             add(Kind.REFUSED, failure, Dump.summary(dumped));
+            if (restrictions.noteRefused(dumped, failure, client)) {
+                add(
+                        Kind.ACCESS,
+                        "this refused statement may limit access, and the target would lack that limit",
+                        Dump.summary(dumped));
+            }
             return false;
         }
     }
@@ -54,8 +63,10 @@ final class Findings {
         return found.getOrDefault(kind, Map.of()).values().stream().mapToInt(Set::size).sum();
     }
 
-    boolean allowMigration(boolean skipsRefused) {
-        return count(Kind.BLOCKER) == 0 && (skipsRefused || count(Kind.REFUSED) == 0);
+    boolean allowMigration(Consent consent) {
+        return count(Kind.BLOCKER) == 0
+                && (consent.acceptsWiderAccess() || count(Kind.ACCESS) == 0)
+                && (consent.skipsRefused() || count(Kind.REFUSED) == 0);
     }
 
     void print(Consumer<String> out) {
@@ -65,7 +76,11 @@ final class Findings {
                     objects.forEach(object -> out.accept("    " + object));
                 }));
         out.accept(
-                "Blockers: %d, refused: %d, notes: %d"
-                        .formatted(count(Kind.BLOCKER), count(Kind.REFUSED), count(Kind.NOTE)));
+                "Blockers: %d, access: %d, refused: %d, notes: %d"
+                        .formatted(
+                                count(Kind.BLOCKER),
+                                count(Kind.ACCESS),
+                                count(Kind.REFUSED),
+                                count(Kind.NOTE)));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.server.migrate;
 
+import io.quorate.common.env.Tasks;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.server.migrate.Findings.Kind;
 import java.io.IOException;
@@ -15,9 +16,10 @@ public final class Migration {
     /// The advisory lock that keeps two commands apart: "quorate" in ASCII.
     private static final long LOCK_KEY = 0x71756f72617465L;
 
+    private final Tasks tasks;
     private final Source source;
     private final Target target;
-    private final boolean skipsRefused;
+    private final Consent consent;
     private final Consumer<String> out;
 
     @FunctionalInterface
@@ -27,31 +29,33 @@ public final class Migration {
                 throws SQLException, IOException, InterruptedException;
     }
 
-    /// @param skipsRefused whether to go on without the objects that Quorate refuses
     /// @param out takes the lines of the report
-    public Migration(Source source, Target target, boolean skipsRefused, Consumer<String> out) {
+    public Migration(
+            Tasks tasks, Source source, Target target, Consent consent, Consumer<String> out) {
+        this.tasks = tasks;
         this.source = source;
         this.target = target;
-        this.skipsRefused = skipsRefused;
+        this.consent = consent;
         this.out = line -> out.accept(line.replaceAll("\\p{Cc}", "?"));
     }
 
     /// Reports the findings, and tells whether [#start] can run. It changes neither side.
     public boolean check() throws SQLException, IOException, InterruptedException {
         Findings findings = new Findings();
-        try (SqlClient cluster = target.connect()) {
-            checkTarget(cluster, findings);
-        } catch (SQLException failure) {
-            findings.add(
-                    SqlClient.isTransient(failure.getSQLState()) ? Kind.NOTE : Kind.BLOCKER,
-                    "the target was not checked",
-                    SqlClient.messageOf(failure));
-        }
         try (SqlClient from = source.connect()) {
+            try (SqlClient cluster = target.connect()) {
+                checkTarget(cluster, findings);
+                SharedRoles.check(from, cluster, findings);
+            } catch (SQLException failure) {
+                findings.add(
+                        SqlClient.isTransient(failure.getSQLState()) ? Kind.NOTE : Kind.BLOCKER,
+                        "the target was not checked",
+                        SqlClient.messageOf(failure));
+            }
             checkSource(from, findings);
         }
         findings.print(out);
-        return findings.allowMigration(skipsRefused);
+        return findings.allowMigration(consent);
     }
 
     /// Checks, copies the roles and the schema, subscribes, and waits until the target has caught up.
@@ -61,7 +65,7 @@ public final class Migration {
             MigrationState state = found == null ? createDatabase(from, cluster) : found;
             try (SqlClient to = target.connect(target.database())) {
                 lock(to);
-                Replication replication = new Replication(state, from, to, out);
+                Replication replication = new Replication(tasks, state, from, to, out);
                 if (state.isVerified() && !replication.isEnabled()) {
                     out.accept(
                             "The migration into "
@@ -95,7 +99,7 @@ public final class Migration {
             try (SqlClient to = target.connect(target.database());
                     SqlClient holder = source.connect()) {
                 lock(to);
-                Replication replication = new Replication(state, from, to, out);
+                Replication replication = new Replication(tasks, state, from, to, out);
                 if (state.isVerified() && !replication.isEnabled()) {
                     out.accept(
                             "An earlier run found the tables equal. Nothing is copied or compared again.");
@@ -113,7 +117,13 @@ public final class Migration {
                                 "Make the same change in the target, and pass --accept-schema-change.");
                     }
                     Cutover cutover =
-                            new Cutover(from, new SourceLock(holder), to, skipsRefused, out);
+                            new Cutover(
+                                    tasks,
+                                    from,
+                                    new SourceLock(holder),
+                                    to,
+                                    consent.skipsRefused(),
+                                    out);
                     cutover.run(replication, schema);
                     if (!source.schema().digest().equals(schema.digest())) {
                         throw new IllegalStateException(
@@ -157,7 +167,8 @@ public final class Migration {
                 // The user may have repeated a schema change of the source.
                 boolean exists =
                         ErrorCode.DUPLICATE_OBJECT.sqlState().equals(failure.getSQLState());
-                if (!(exists || skipsRefused) || SqlClient.isTransient(failure.getSQLState())) {
+                if (!(exists || consent.skipsRefused())
+                        || SqlClient.isTransient(failure.getSQLState())) {
                     throw failure;
                 }
                 to.execute("ROLLBACK TO attempt; RELEASE attempt");
@@ -211,6 +222,7 @@ public final class Migration {
         checkTarget(cluster, findings);
         requireAllowed(findings);
         checkSource(from, findings);
+        SharedRoles.check(from, cluster, findings);
         requireAllowed(findings);
 
         out.accept("Copying the roles and the schema");
@@ -218,7 +230,7 @@ public final class Migration {
         cluster.execute("DROP DATABASE IF EXISTS " + staging + " WITH (FORCE)");
         Dump schema = source.schema();
         SchemaCopy copy = new SchemaCopy(target, findings, out);
-        copy.roles(roles(from), skipsRefused);
+        copy.roles(roles(from), () -> findings.allowMigration(consent));
         requireAllowed(findings);
         copy.database(schema, staging);
         requireAllowed(findings);
@@ -235,12 +247,14 @@ public final class Migration {
     }
 
     private void requireAllowed(Findings findings) {
-        if (!findings.allowMigration(skipsRefused)) {
+        if (!findings.allowMigration(consent)) {
             findings.print(out);
             throw new IllegalStateException(
                     findings.count(Kind.BLOCKER) > 0
                             ? "the migration has not started; remove the blockers"
-                            : "the migration has not started; change the refused objects, or leave them behind with --skip-refused");
+                            : findings.count(Kind.ACCESS) > 0 && !consent.acceptsWiderAccess()
+                                    ? "the migration has not started; resolve the ACCESS findings, or pass --accept-wider-access"
+                                    : "the migration has not started; change the refused objects, or leave them behind with --skip-refused");
         }
     }
 
@@ -283,7 +297,7 @@ public final class Migration {
                     throw failure;
                 }
                 out.accept("Trying again: " + SqlClient.messageOf(failure));
-                Thread.sleep(RETRY_PAUSE);
+                tasks.sleepNanos(RETRY_PAUSE.toNanos());
             }
         }
     }

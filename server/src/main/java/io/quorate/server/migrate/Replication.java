@@ -1,5 +1,6 @@
 package io.quorate.server.migrate;
 
+import io.quorate.common.env.Tasks;
 import io.quorate.server.migrate.SourceTable.Streaming;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -18,13 +19,20 @@ final class Replication {
     /// An error ends the wait only if it outlasts the subscription's next attempt.
     private static final int STUCK_POLLS_MAX = 40;
 
+    private final Tasks tasks;
     private final String name;
     private final String inserts;
     private final SqlClient source;
     private final SqlClient target;
     private final Consumer<String> out;
 
-    Replication(MigrationState state, SqlClient source, SqlClient target, Consumer<String> out) {
+    Replication(
+            Tasks tasks,
+            MigrationState state,
+            SqlClient source,
+            SqlClient target,
+            Consumer<String> out) {
+        this.tasks = tasks;
         this.name = state.name();
         this.inserts = name + "_inserts";
         this.source = source;
@@ -88,7 +96,7 @@ final class Replication {
     }
 
     /// Waits until all tables are copied, and all that the source has committed by now is applied.
-    void catchUp() throws SQLException, InterruptedException {
+    void catchUp() throws SQLException {
         if (!source.exists("SELECT 1 FROM pg_publication WHERE pubname = ?", name)) {
             throw new IllegalStateException(
                     "the source has no publication "
@@ -123,7 +131,7 @@ final class Replication {
             if (isCopied && status.bytesBehind == 0) {
                 return;
             }
-            Thread.sleep(POLL_INTERVAL);
+            tasks.sleepNanos(POLL_INTERVAL.toNanos());
         }
     }
 

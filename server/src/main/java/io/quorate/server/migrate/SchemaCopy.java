@@ -4,6 +4,7 @@ import io.quorate.server.migrate.Findings.Kind;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,7 +37,9 @@ final class SchemaCopy {
     }
 
     /// Creates the missing roles, in one transaction: a role that exists is complete, and is never altered.
-    void roles(Dump roles, boolean skipsRefused) throws SQLException {
+    ///
+    /// @param commits is asked once the findings about the roles are recorded
+    void roles(Dump roles, BooleanSupplier commits) throws SQLException {
         try (SqlClient client = target.connect()) {
             Set<String> existing = Set.copyOf(client.column("SELECT rolname FROM pg_roles"));
             client.execute("BEGIN");
@@ -54,8 +57,7 @@ final class SchemaCopy {
                                     : "ROLLBACK TO attempt; RELEASE attempt");
                 }
             }
-            client.execute(
-                    skipsRefused || findings.count(Kind.REFUSED) == 0 ? "COMMIT" : "ROLLBACK");
+            client.execute(commits.getAsBoolean() ? "COMMIT" : "ROLLBACK");
         }
     }
 

@@ -77,7 +77,7 @@ final class SourceChecks {
                             "the index of an exclusion constraint does not narrow searches by && or @>; add a GiST index for them",
                             "SELECT name FROM relation r JOIN pg_index ON indexrelid = r.oid JOIN pg_am a ON a.oid = relam WHERE indisexclusion AND amname = 'gist'"),
                     new Rule(
-                            Kind.NOTE,
+                            Kind.ACCESS,
                             "as in PostgreSQL 15, CREATEROLE lets a role change any role that is no superuser",
                             "SELECT rolname FROM pg_roles WHERE rolcreaterole AND NOT rolsuper AND current_setting('server_version_num')::int >= 160000"),
                     new Rule(

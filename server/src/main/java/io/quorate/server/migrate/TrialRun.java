@@ -62,7 +62,7 @@ final class TrialRun {
                             DATABASE);
             SchemaCopy copy = new SchemaCopy(scratch, findings, out);
             // The node's files outlast a SIGKILL.
-            copy.roles(roles.withoutScramKeys(), true);
+            copy.roles(roles.withoutScramKeys(), () -> true);
             copy.database(schema, DATABASE);
             try (SqlClient from = source.connect();
                     SqlClient to = scratch.connect(DATABASE)) {

@@ -1,5 +1,8 @@
 package io.quorate.server.cli.admin;
 
+import io.quorate.common.env.MachineTasks;
+import io.quorate.common.env.Turns;
+import io.quorate.server.migrate.Consent;
 import io.quorate.server.migrate.Migration;
 import io.quorate.server.migrate.Source;
 import io.quorate.server.migrate.Target;
@@ -70,13 +73,23 @@ public final class MigrateCommand {
                 description = "leave behind the objects that Quorate refuses")
         private boolean skipsRefused;
 
+        @Option(
+                names = "--accept-wider-access",
+                description = "go on although roles may gain rights, as the ACCESS findings list")
+        private boolean acceptsWiderAccess;
+
         Migration migration() throws SQLException {
             Source from = source();
             Target to = new Target(cluster.urlOfEachNode(), name == null ? from.database() : name);
             return new Migration(
+                    new MachineTasks(
+                            Turns.ofThisProcess(),
+                            broken -> {
+                                throw new IllegalStateException(broken);
+                            }),
                     from,
                     to,
-                    skipsRefused,
+                    new Consent(skipsRefused, acceptsWiderAccess),
                     Objects.requireNonNull(spec).commandLine().getOut()::println);
         }
 

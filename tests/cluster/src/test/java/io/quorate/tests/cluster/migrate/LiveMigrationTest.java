@@ -52,7 +52,7 @@ final class LiveMigrationTest {
                 try (Subprocess command = new Subprocess(start)) {
                     command.awaitOutput("Creating the subscription");
                     killTheCopyingNode(source, nodes);
-                    System.out.println(command.awaitExit(0));
+                    command.awaitExit(0);
                 }
                 for (int victim = 0; victim < 3; victim++) {
                     nodes.kill(victim);
@@ -70,12 +70,12 @@ final class LiveMigrationTest {
                 killed.awaitOutput("Sequences are set");
             }
             String report = Subprocess.run(0, finish);
-            System.out.println(report);
             assertThat(report)
                     .contains("pgbench_accounts is equal", "pgbench_history is equal")
                     .doesNotContain("Copying");
             for (int node = 0; node < 3; node++) {
                 assertThat(Sql.longs(urlOf(nodes, node), TOTALS))
+                        .as(report)
                         .isEqualTo(Sql.longs(source.url("bank"), TOTALS));
                 assertThat(nodes.said(node)).doesNotContain("hush-hush");
             }

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.quorate.common.env.MachineTasks;
+import io.quorate.common.env.Turns;
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.server.migrate.Consent;
 import io.quorate.server.migrate.Migration;
 import io.quorate.server.migrate.Target;
 import io.quorate.tests.cluster.Await;
@@ -17,12 +20,16 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.StringJoiner;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the steps report, copy and refuse, with one node as the target.
@@ -72,6 +79,14 @@ final class MigrateCommandTest {
             """
                     .formatted(QUOTED);
 
+    private final StringJoiner printed = new StringJoiner("\n");
+
+    @RegisterExtension
+    final TestExecutionExceptionHandler withOutput =
+            (_, failure) -> {
+                throw new AssertionError(failure + "\nThe steps printed:\n" + printed, failure);
+            };
+
     private SourceServer source;
     private NodeProcesses nodes;
     private String from;
@@ -106,8 +121,8 @@ final class MigrateCommandTest {
                         .getFirst()
                         .replace("/quorate?", "/" + SourceServer.encoded(DATABASE) + "?");
         assertThat(migrate(1, "finish")).contains("run `quorate migrate start` first");
-        assertThat(migrate(0, "start", "--skip-refused"))
-                .contains("REFUSED", "public.shape", "refused: 2,");
+        assertThat(migrate(0, "start", "--skip-refused", "--accept-wider-access"))
+                .contains("REFUSED", "public.shape", "refused: 2,", "quorate differs in SUPERUSER");
         Sql.execute(
                 from,
                 """
@@ -162,12 +177,61 @@ final class MigrateCommandTest {
     }
 
     @Test
+    void widensNoAccessUnasked() throws IOException, SQLException, InterruptedException {
+        String cluster = nodes.urls().getFirst();
+        Sql.execute(source.url("postgres"), "CREATE DATABASE " + QUOTED);
+        Sql.execute(
+                from,
+                """
+                CREATE ROLE staff; CREATE ROLE clerk LOGIN PASSWORD 'hush-hush' VALID UNTIL '2999-01-01' IN ROLE staff, pg_read_server_files;
+                CREATE ROLE guest; GRANT staff TO guest WITH ADMIN true, INHERIT false;
+                CREATE TABLE t (n int); CREATE POLICY near ON t USING (point(n, n) IS NULL);
+                CREATE TABLE shape (p point, n int GENERATED ALWAYS AS IDENTITY); REVOKE ALL ON shape, shape_n_seq FROM postgres;
+                ALTER TABLE shape ENABLE ROW LEVEL SECURITY; CREATE POLICY r ON shape AS RESTRICTIVE USING (false);
+                CREATE FUNCTION f(point) RETURNS int RETURN 1; REVOKE ALL ON FUNCTION f FROM PUBLIC
+                """);
+        // Neither those refused objects nor the roles that this run copies are findings below.
+        migration("moved", _ -> {}).start();
+        Sql.execute(
+                cluster,
+                "CREATE ROLE boss SUPERUSER; CREATE USER app PASSWORD 'other'; CREATE ROLE team ROLE app");
+        Sql.execute(
+                from,
+                """
+                CREATE ROLE boss; CREATE USER app PASSWORD 'hush-hush'; CREATE ROLE team; CREATE ROLE hr CREATEROLE IN ROLE team;
+                ALTER ROLE clerk SET role = staff; REVOKE ALL ON FUNCTION pg_sleep FROM PUBLIC;
+                CREATE POLICY "a ON b" ON t AS RESTRICTIVE USING (point(n, n) IS NULL);
+                CREATE RULE frozen AS ON DELETE TO t DO INSTEAD NOTHING;
+                CREATE TRIGGER "c ON d" BEFORE UPDATE OF n ON t FOR EACH ROW WHEN (point(new.n, 0) IS NULL)
+                    EXECUTE FUNCTION suppress_redundant_updates_trigger()
+                """);
+
+        StringBuilder output = new StringBuilder();
+        assertThatThrownBy(migration("second", output::append)::start)
+                .hasMessageContaining("pass --accept-wider-access");
+        assertThat(output).contains("access: 11,");
+        assertThat(output.substring(0, output.indexOf("REFUSED")))
+                .contains(
+                        "boss differs in SUPERUSER",
+                        "app differs in its password",
+                        "team differs in the membership of app",
+                        "team differs in the membership of hr",
+                        "CREATEROLE",
+                        "ALTER ROLE clerk SET",
+                        "pg_sleep",
+                        "a ON b",
+                        "c ON d",
+                        "RULE frozen");
+        assertThat(Sql.longs(cluster, "SELECT 1 FROM pg_roles WHERE rolname = 'hr'")).isEmpty();
+    }
+
+    @Test
     void losesNoLateWrite() throws IOException, SQLException, InterruptedException {
         Sql.execute(source.url("postgres"), "CREATE DATABASE " + QUOTED);
         Sql.execute(
                 from,
                 "CREATE UNLOGGED TABLE a (n int); CREATE TABLE z (n int PRIMARY KEY); SELECT lo_from_bytea(77, 'old')");
-        migration(System.out::println).start();
+        migration("moved", _ -> {}).start();
         String to = nodes.urls().getFirst().replace("/quorate?", "/moved?");
         // A session may report its counters ten seconds late. This one never does.
         String uncounted = "SET track_counts = off; ";
@@ -182,7 +246,7 @@ final class MigrateCommandTest {
                 to,
                 "DO $$ BEGIN EXECUTE format('ALTER DATABASE moved SET quorate_migrate.state = %L', replace(current_setting('quorate_migrate.state'), 'started', 'verified')); END $$");
         Sql.execute(from, "INSERT INTO a VALUES (2)");
-        migration(System.out::println).finish(false);
+        migration("moved", _ -> {}).finish(false);
         assertThat(Sql.longs(to, "TABLE a UNION ALL SELECT length(lo_get(77)) ORDER BY 1"))
                 .containsExactly(1L, 2L, 5L);
     }
@@ -195,19 +259,21 @@ final class MigrateCommandTest {
                     return true;
                 });
         Migration migration =
-                migration(line -> {
-                    if (line.contains("public.a is equal")) {
-                        Thread.startVirtualThread(writing);
-                        Await.until(
-                                "the write ends or waits",
-                                () ->
-                                        writing.isDone()
-                                                || !Sql.longs(
-                                                                from,
-                                                                "SELECT 1 FROM pg_locks WHERE NOT granted")
-                                                        .isEmpty());
-                    }
-                });
+                migration(
+                        "moved",
+                        line -> {
+                            if (line.contains("public.a is equal")) {
+                                Thread.startVirtualThread(writing);
+                                Await.until(
+                                        "the write ends or waits",
+                                        () ->
+                                                writing.isDone()
+                                                        || !Sql.longs(
+                                                                        from,
+                                                                        "SELECT 1 FROM pg_locks WHERE NOT granted")
+                                                                .isEmpty());
+                            }
+                        });
         String error =
                 assertThrows(IllegalStateException.class, () -> migration.finish(false))
                         .getMessage();
@@ -216,9 +282,13 @@ final class MigrateCommandTest {
         return error;
     }
 
-    private Migration migration(Consumer<String> out) throws SQLException {
+    private Migration migration(String name, Consumer<String> out) throws SQLException {
         return new Migration(
-                source.database(DATABASE), new Target(nodes.urls(), "moved"), false, out);
+                new MachineTasks(Turns.ofThisProcess(), Assertions::fail),
+                source.database(DATABASE),
+                new Target(nodes.urls(), name),
+                new Consent(true, false),
+                out.andThen(printed::add));
     }
 
     @Test
@@ -341,7 +411,7 @@ final class MigrateCommandTest {
     private String migrate(int status, String... arguments) throws IOException {
         String output =
                 Subprocess.run(status, source.migrate("postgres", DATABASE, nodes, arguments));
-        System.out.println(output);
+        printed.add(output);
         assertThat(output)
                 .doesNotContain("hush-hush", "SCRAM-SHA-256$")
                 .doesNotContainPattern("md5\\p{XDigit}{32}");
