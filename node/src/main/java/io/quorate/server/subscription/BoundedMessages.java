@@ -26,7 +26,9 @@ final class BoundedMessages extends BufferedInputStream {
     /// A checked header or a replacement, which precedes further input.
     private final ByteBuffer checked = ByteBuffer.allocate(HEADER_BYTES + MARKER.length()).limit(0);
 
+    /// The distance to the next unchecked header.
     private long bodyBytesLeft;
+
     private boolean isDiscarding;
     private long reads;
 
@@ -84,7 +86,7 @@ final class BoundedMessages extends BufferedInputStream {
     }
 
     private void checkHeader() {
-        bodyBytesLeft = Integer.toUnsignedLong(header.getInt(1) - Integer.BYTES);
+        bodyBytesLeft = bodyBytesAt(header, 0);
         isDiscarding = bodyBytesLeft > bytesMax;
         checked.clear();
         if (isDiscarding) {
@@ -93,8 +95,25 @@ final class BoundedMessages extends BufferedInputStream {
                     .put(MARKER.asByteBuffer());
         } else {
             checked.put(header.array());
+            acceptBuffered();
         }
         checked.flip();
         header.clear();
+    }
+
+    /// Checks the headers that have arrived already, so that one read returns many small messages.
+    private void acceptBuffered() {
+        ByteBuffer buffered = ByteBuffer.wrap(buf);
+        while (bodyBytesLeft + HEADER_BYTES <= count - pos) {
+            long bodyBytes = bodyBytesAt(buffered, pos + (int) bodyBytesLeft);
+            if (bodyBytes > bytesMax) {
+                return;
+            }
+            bodyBytesLeft += HEADER_BYTES + bodyBytes;
+        }
+    }
+
+    private static long bodyBytesAt(ByteBuffer bytes, int headerOffset) {
+        return Integer.toUnsignedLong(bytes.getInt(headerOffset + 1) - Integer.BYTES);
     }
 }

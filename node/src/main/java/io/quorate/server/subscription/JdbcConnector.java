@@ -42,9 +42,10 @@ public record JdbcConnector(Env env) implements Publisher.Connector {
                     "sslpassword",
                     "sslpassword");
 
-    /// Settings that `options` may override. Without `row_security`, a policy would silently shorten the copy.
+    /// Settings that `options` may override. Without `row_security`, a policy would silently shorten the copy. PostgreSQL
+    /// overestimates the query for the published tables, and would compile it for much longer than it runs.
     private static final String DEFAULTS =
-            "-c statement_timeout=0 -c idle_in_transaction_session_timeout=0 -c lock_timeout=0 -c row_security=off ";
+            "-c statement_timeout=0 -c idle_in_transaction_session_timeout=0 -c lock_timeout=0 -c row_security=off -c jit=off ";
 
     /// Settings on which the text of values and statements depends.
     private static final String FORMATS =

@@ -40,7 +40,12 @@ class BoundedMessagesTest {
                         if (random.nextInt(4) == 0) {
                             throw new SocketTimeoutException();
                         }
-                        return bytes.read(target, offset, Math.min(length, 1 + random.nextInt(40)));
+                        return bytes.read(
+                                target,
+                                offset,
+                                Math.min(
+                                        length,
+                                        1 + random.nextInt(random.nextBoolean() ? 40 : 1_000)));
                     }
                 };
         BoundedMessages input = new BoundedMessages(socket, BYTES_MAX);
