@@ -23,6 +23,7 @@ publisher() { ask "$pg_port" quorate "$1"; }
 subscriber() { ask "$q_port" quorate "$1"; }
 pgbench() { "$pgbin/pgbench" -h 127.0.0.1 -U quorate "$@" quorate; }
 millis() { date +%s%3N; }
+settle() { sleep 2; } # a load starts slowly for 1.5 s after a burst of commits
 median() { tail -n +2 "$1" | sort -n | sed -n "$(((rounds + 1) / 2))p"; }
 
 await() { # a condition on the subscription
@@ -30,6 +31,12 @@ await() { # a condition on the subscription
     select error_message, $1 into failure, done from quorate_internal.subscriptions;
     if failure is not null then raise '%', failure; end if;
     exit when done; perform pg_sleep(0.02); commit; end loop; end \$\$"
+}
+
+# Asks the publisher, because a load yields to queries on the subscriber. The slot becomes active after the last table's commit.
+await_copy() {
+  publisher "set statement_timeout = '5min'; do \$\$ begin
+    while not (select active from pg_replication_slots where slot_name = 'bench') loop perform pg_sleep(0.01); end loop; end \$\$"
 }
 
 catch_up() { await "applied_lsn >= '$(publisher "select pg_current_wal_flush_lsn()")'"; }
@@ -49,14 +56,17 @@ publisher checkpoint
 
 for ((round = 0; round <= rounds; round++)); do
   subscriber "drop subscription if exists bench"
+  settle
   start=$(millis)
   subscriber "begin; truncate pgbench_accounts; copy pgbench_accounts from stdin; commit" <"$work/accounts"
   echo $((scale * 100000000 / ($(millis) - start))) >>"$work/loads"
   subscriber "truncate pgbench_accounts, pgbench_branches, pgbench_tellers"
+  settle
   start=$(millis)
   subscriber "create subscription bench connection 'host=127.0.0.1 port=$pg_port user=quorate' publication bench"
-  await "state = 'streaming'"
+  await_copy
   echo $((scale * 100000000 / ($(millis) - start))) >>"$work/copies"
+  [ "$(subscriber "select state from quorate_internal.subscriptions")" = streaming ] || { echo "the copy has not ended" >&2; exit 1; }
 done
 
 run >/dev/null
