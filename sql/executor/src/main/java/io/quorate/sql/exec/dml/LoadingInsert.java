@@ -7,7 +7,7 @@ import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
 import org.jspecify.annotations.Nullable;
 
-/// An INSERT whose rows go to a bulk load instead of the transaction. Its table has no foreign keys and no deferrable
+/// An INSERT whose rows go to a bulk load instead of the transaction. Its table has no foreign keys to check and no deferrable
 /// constraints.
 public final class LoadingInsert {
     private LoadingInsert() {}
