@@ -25,12 +25,16 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Opens data directories and backups that earlier releases wrote. `upgrade/record.sh` records the fixtures.
 class UpgradeTest {
     private static final Path FIRST = Path.of("src/test/resources/upgrade/0ce4d19f");
     private static final Path SECOND = Path.of("src/test/resources/upgrade/f66b74d9");
     private static final Path THIRD = Path.of("src/test/resources/upgrade/0.3.0");
+    private static final Path FOURTH = Path.of("src/test/resources/upgrade/0.4.0");
+    private static final String INCLUDE = "\\ir ";
     private static final String CONNECT = "\\connect ";
 
     /// The id that `quorate start` gives its cluster.
@@ -145,12 +149,19 @@ class UpgradeTest {
         }
     }
 
-    @Test
-    void dataOfRelease030IsReadWrittenAndAltered(@TempDir Path data) throws Exception {
-        unpack(THIRD.resolve("data.zip"), data);
+    /// The fixtures from 0.3.0 on, each with the objects of its predecessor. The last needs `-Pfull` while its formats are
+    /// the current ones.
+    static List<Path> laterFixtures() {
+        return Boolean.getBoolean("quorate.full") ? List.of(THIRD, FOURTH) : List.of(THIRD);
+    }
+
+    @ParameterizedTest
+    @MethodSource("laterFixtures")
+    void dataIsReadWrittenAndAltered(Path fixture, @TempDir Path data) throws Exception {
+        unpack(fixture.resolve("data.zip"), data);
         try (LocalCluster cluster = start(data);
                 Connection connection = connect(cluster, 0)) {
-            servesThirdFixture(cluster);
+            servesLaterFixture(fixture, cluster);
             String token = query(connection, "SELECT xmin FROM customer WHERE id = 1").getFirst();
             String update =
                     "UPDATE customer SET level = level WHERE id = 1 AND xmin = '%s' RETURNING id"
@@ -163,30 +174,32 @@ class UpgradeTest {
         }
     }
 
-    @Test
-    void encryptedBackupOfRelease030IsRestored(@TempDir Path data, @TempDir Path backups)
+    @ParameterizedTest
+    @MethodSource("laterFixtures")
+    void encryptedBackupIsRestored(Path fixture, @TempDir Path data, @TempDir Path backups)
             throws Exception {
-        unpack(THIRD.resolve("backup.zip"), backups);
+        unpack(fixture.resolve("backup.zip"), backups);
         try (LocalCluster cluster = start(data)) {
             command(
                     "restore",
                     backups,
                     cluster,
-                    "--backup-key-file=" + THIRD.resolve("backup.key"));
-            servesThirdFixture(cluster);
+                    "--backup-key-file=" + fixture.resolve("backup.key"));
+            servesLaterFixture(fixture, cluster);
         }
     }
 
     /// `slots.sql` omits the 32-bit transaction id of Begin messages, which is not stored.
-    @Test
-    void slotOfRelease030DeliversItsUnconsumedChanges(@TempDir Path data) throws Exception {
-        unpack(THIRD.resolve("data.zip"), data);
-        Instant recorded = Instant.parse(Files.readString(THIRD.resolve("recorded-at")).strip());
+    @ParameterizedTest
+    @MethodSource("laterFixtures")
+    void slotDeliversItsUnconsumedChanges(Path fixture, @TempDir Path data) throws Exception {
+        unpack(fixture.resolve("data.zip"), data);
+        Instant recorded = Instant.parse(Files.readString(fixture.resolve("recorded-at")).strip());
         try (BackdatedCluster cluster =
                         new BackdatedCluster(data, CLUSTER_ID, recorded.plusSeconds(60));
                 Connection connection = connect(cluster.port(), "routines?user=quorate")) {
-            assertThat(reads(THIRD.resolve("slots.sql"), cluster.port()))
-                    .containsExactlyElementsOf(Files.readAllLines(THIRD.resolve("slots.out")));
+            assertThat(reads(fixture.resolve("slots.sql"), cluster.port()))
+                    .containsExactlyElementsOf(Files.readAllLines(fixture.resolve("slots.out")));
             execute(connection, "TRUNCATE stock");
             String consume =
                     """
@@ -199,8 +212,9 @@ class UpgradeTest {
         }
     }
 
-    private static void servesThirdFixture(LocalCluster cluster) throws IOException, SQLException {
-        servesObjectsOfSecondFixture(THIRD, cluster);
+    private static void servesLaterFixture(Path fixture, LocalCluster cluster)
+            throws IOException, SQLException {
+        servesObjectsOfSecondFixture(fixture, cluster);
         try (Connection sales = connect(cluster, 1, "sales?user=quorate");
                 Connection routines = connect(cluster, 2, "routines?user=quorate")) {
             execute(sales, "UPDATE note SET body = 'edited' WHERE id = 2");
@@ -212,6 +226,32 @@ class UpgradeTest {
             execute(sales, "SET ROLE dump_reader");
             assertThat(query(sales, "SELECT body FROM note")).containsExactly("mine");
             runsStandardBodies(routines);
+        }
+        if (!fixture.equals(THIRD)) {
+            changesObjectsOfFourthFixture(cluster);
+        }
+    }
+
+    private static void changesObjectsOfFourthFixture(LocalCluster cluster) throws SQLException {
+        try (Connection sales = connect(cluster, 1, "sales?user=quorate");
+                Connection english = connect(cluster, 2, "english?user=quorate")) {
+            fails(sales, "23514", "INSERT INTO swatches VALUES (500, 'dark'::varchar)");
+            fails(sales, "23505", "INSERT INTO venue VALUES ('eu.fr')");
+            execute(sales, "SELECT lo_put(7002, 5006, 'ly')");
+            assertThat(query(sales, "SELECT encode(lo_get(7002, 5000, 99), 'escape')"))
+                    .containsExactly("sparsely");
+
+            fails(english, "23505", "INSERT INTO login VALUES ('BOB')");
+            fails(english, "23505", "INSERT INTO word VALUES ('Éclair')");
+            fails(english, "23505", "INSERT INTO reading VALUES (7)");
+            fails(english, "23503", "INSERT INTO invoice VALUES (9, 1)");
+            assertThat(query(english, "INSERT INTO visit VALUES (9) RETURNING tenant"))
+                    .as("its foreign key is disabled")
+                    .containsExactly("9");
+            execute(english, "DELETE FROM visit");
+            assertThat(query(english, "UPDATE wide SET body = body || '!' RETURNING length(body)"))
+                    .containsExactlyInAnyOrder("11", "21", "601", "4001", "20001");
+            checksTables(english);
         }
     }
 
@@ -509,13 +549,16 @@ class UpgradeTest {
         return reads(fixture.resolve("reads.sql"), cluster.nodes().get(node).port());
     }
 
-    /// Each query of the script, followed by its rows.
+    /// Each query of the script, followed by its rows. An included script has its own connection.
     private static List<String> reads(Path script, int port) throws IOException, SQLException {
         List<String> lines = new ArrayList<>();
         Connection connection = connect(port, "quorate?user=quorate");
         try {
             for (String sql : Files.readAllLines(script, UTF_8)) {
-                if (sql.startsWith(CONNECT)) {
+                if (sql.startsWith(INCLUDE)) {
+                    lines.addAll(
+                            reads(script.resolveSibling(sql.substring(INCLUDE.length())), port));
+                } else if (sql.startsWith(CONNECT)) {
                     connection.close();
                     connection = connect(port, sql.substring(CONNECT.length()) + "?user=quorate");
                 } else {
