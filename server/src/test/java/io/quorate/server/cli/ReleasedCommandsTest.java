@@ -2,15 +2,15 @@ package io.quorate.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.released.Released;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.Stack;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -18,16 +18,14 @@ import picocli.CommandLine.Model.OptionSpec;
 /// The commands, flags and configuration variables of a release are still accepted.
 class ReleasedCommandsTest {
     @Test
-    void nothingOfRelease030IsRemovedOrBecomesRequired() throws IOException {
-        assertThat(facts())
-                .containsAll(
-                        Files.readAllLines(
-                                Path.of("src/test/resources/released/commands-0.3.0.txt")));
+    void nothingReleasedIsRemovedOrBecomesRequired() throws IOException {
+        assertThat(facts()).containsAll(Released.lines("commands"));
     }
 
-    /// Prints the file of a release, when run with its jars.
-    static void main() {
-        facts().forEach(System.out::println);
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.record", matches = "[0-9.]+")
+    void aReleaseIsRecorded() throws IOException {
+        Released.record("commands", facts());
     }
 
     private static Set<String> facts() {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.common.metrics.MetricHelp;
 import io.quorate.pgwire.ClientTls.Plaintext;
 import io.quorate.server.net.http.HttpListener;
+import io.quorate.server.released.Released;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 
@@ -226,10 +228,9 @@ final class MonitoringTest {
     }
 
     @Test
-    void theRoutesAndMetricsOfRelease030AreServed() throws IOException {
-        Path released = Path.of("src/test/resources/released");
+    void theReleasedRoutesAndMetricsAreServed() throws IOException {
         String login = logIn("quorate", "secret");
-        for (String route : Files.readAllLines(released.resolve("routes-0.3.0.txt"))) {
+        for (String route : Released.lines("routes")) {
             String body =
                     route.startsWith("POST")
                             ? "{\"user\": \"quorate\", \"password\": \"secret\"}"
@@ -245,10 +246,30 @@ final class MonitoringTest {
                     .as(route)
                     .isIn(route.endsWith("/primary") ? List.of(200, 503) : List.of(200));
         }
-        List<String> served = cluster.get("/metrics").body().lines().toList();
-        assertThat(Files.readAllLines(released.resolve("metrics-0.3.0.txt")))
-                .filteredOn(metric -> !served.contains("# TYPE " + metric))
-                .isEmpty();
+        assertThat(servedMetrics()).containsAll(Released.lines("metrics"));
+    }
+
+    /// Run it alone: other tests cause metrics that a new node does not show.
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.record", matches = "[0-9.]+")
+    void aReleaseIsRecorded() throws IOException {
+        // Only Linux has the memory of the process.
+        Released.record(
+                "metrics",
+                servedMetrics().stream()
+                        .filter(each -> !each.matches("process_.*_memory_.*"))
+                        .toList());
+    }
+
+    /// The name and type of each metric.
+    private List<String> servedMetrics() throws IOException {
+        String prefix = "# TYPE ";
+        return cluster.get("/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()))
+                .toList();
     }
 
     @Test

@@ -21,7 +21,10 @@ import io.quorate.sql.version.RequiredVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -29,32 +32,81 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// Compares the built-in objects with those that release 0.3.0 has.
+/// Compares the built-in objects with those of the releases.
 final class BuiltInVersionsTest {
-    private static final Path RELEASED = Path.of("src/test/resources/released/built-ins-0.3.0.txt");
+    private static final List<Release> RELEASES =
+            List.of(new Release("0.3.0", 3), new Release("0.4.0", 4));
+    private static final Path VERSIONS =
+            Path.of("../catalog/src/main/resources/io/quorate/sql/version/released.tsv");
+    private static final int LINE_CHARS_MAX = 120;
+
+    private record Release(String name, int clusterVersion) {
+        /// Lists the objects that the release added.
+        Path file() {
+            return Path.of("src/test/resources/released/built-ins-" + name + ".txt");
+        }
+    }
 
     private final LoneNode node = new LoneNode();
 
-    /// Fails if an object is removed, or if a new one takes a released oid or is added to `released.tsv`.
+    /// Fails if an object is removed, or if a new one takes a released oid or a released cluster version.
     @Test
-    void exactlyTheObjectsOfTheReleaseBelongToItsClusterVersion() throws IOException {
-        Set<String> released = new TreeSet<>();
-        for (String line : Files.readAllLines(RELEASED)) {
-            if (!line.startsWith("#")) {
-                String[] words = line.split(" ", -1);
-                Stream.of(words).skip(1).forEach(object -> released.add(words[0] + " " + object));
-            }
-        }
+    void exactlyTheObjectsOfAReleaseBelongToItsClusterVersion() throws IOException {
         Map<String, Integer> versions = currentVersions();
-        assertThat(released)
-                .as("removed, or not counted as released")
-                .filteredOn(each -> versions.getOrDefault(each, 4) > 3)
-                .isEmpty();
-        assertThat(versions.keySet())
-                .as("new, but counted as released")
-                .filteredOn(each -> versions.get(each) <= 3 && !released.contains(each))
-                .isEmpty();
+        Set<String> released = new TreeSet<>();
+        for (Release release : RELEASES) {
+            for (String line : Files.readAllLines(release.file())) {
+                if (!line.startsWith("#")) {
+                    String[] words = line.split(" ", -1);
+                    Stream.of(words)
+                            .skip(1)
+                            .forEach(object -> released.add(words[0] + " " + object));
+                }
+            }
+            int version = release.clusterVersion();
+            assertThat(released)
+                    .as("removed, or not counted as part of %s", release.name())
+                    .filteredOn(each -> versions.getOrDefault(each, Integer.MAX_VALUE) > version)
+                    .isEmpty();
+            assertThat(versions.keySet())
+                    .as(
+                            "new, but counted as part of %s; they need a later cluster version",
+                            release.name())
+                    .filteredOn(each -> versions.get(each) <= version && !released.contains(each))
+                    .isEmpty();
+        }
+    }
+
+    /// Writes the file of the last release, and its rows of `released.tsv`.
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.record", matches = "[0-9.]+")
+    void aReleaseIsRecorded() throws IOException {
+        Release release = RELEASES.getLast();
+        int version = VersionRange.SUPPORTED.newest();
+        assertThat(release).isEqualTo(new Release(System.getProperty("quorate.record"), version));
+        Map<String, Integer> versions = currentVersions();
+        List<String> lines = new ArrayList<>();
+        lines.add("# What release " + release.name() + " added. Never edit this file.");
+        List<String> rows = new ArrayList<>(Files.readAllLines(VERSIONS));
+        rows.removeIf(row -> row.startsWith(version + "\t"));
+        for (BuiltIn kind : BuiltIn.values()) {
+            String prefix = kind + " ";
+            List<String> added =
+                    versions.keySet().stream()
+                            .filter(each ->
+                                    each.startsWith(prefix) && versions.get(each) == version)
+                            .map(each -> each.substring(prefix.length()))
+                            .toList();
+            lines.addAll(wrapped(prefix, added));
+            rows.addAll(
+                    wrapped(
+                            version + "\t" + kind.name().toLowerCase(Locale.ROOT) + "\t",
+                            added.stream().map(each -> each.split(":", 2)[0]).distinct().toList()));
+        }
+        Files.write(release.file(), lines);
+        Files.write(VERSIONS, rows);
     }
 
     @Test
@@ -151,8 +203,10 @@ final class BuiltInVersionsTest {
             versions.put("EXTENSION " + each.sqlName(), BuiltIn.EXTENSION.since(each.sqlName()));
         }
         try (Session session = open()) {
-            for (String name :
-                    SessionScriptTest.answer(session, "SELECT lower(name) FROM pg_settings")) {
+            List<String> answer =
+                    SessionScriptTest.answer(session, "SELECT lower(name) FROM pg_settings");
+            // The first line is the column's heading.
+            for (String name : answer.subList(1, answer.size())) {
                 versions.put("SETTING " + name, BuiltIn.SETTING.since(name));
             }
         }
@@ -161,6 +215,16 @@ final class BuiltInVersionsTest {
 
     private static void put(BuiltIn kind, long oid, String name, Map<String, Integer> versions) {
         versions.put(kind + " " + oid + ":" + name, kind.since(oid));
+    }
+
+    private static List<String> wrapped(String prefix, Collection<String> words) {
+        List<String> lines = new ArrayList<>();
+        for (String word : words) {
+            boolean fits =
+                    !lines.isEmpty() && lines.getLast().length() + word.length() < LINE_CHARS_MAX;
+            lines.add(fits ? lines.removeLast() + " " + word : prefix + word);
+        }
+        return lines;
     }
 
     private Session open() {

@@ -15,16 +15,16 @@ import org.junit.jupiter.api.Test;
 /// `MonitoringTest` and `ReleasedCommandsTest` check the others on running code.
 class ReleasedNamesTest {
     /// A whole string literal, or a variable that a script expands.
-    private static final Pattern NAME = Pattern.compile("(?<=\")[\\w /]+(?=\")|(?<=\\$\\{)\\w+");
+    private static final Pattern NAME = Pattern.compile("(?<=\")[\\w /-]+(?=\")|(?<=\\$\\{)\\w+");
 
     @Test
-    void noNameOfRelease030IsRemoved() throws IOException {
-        Set<String> missing =
-                new TreeSet<>(
-                        Files.readAllLines(
-                                Code.root()
-                                        .resolve(
-                                                "tests/tidy/src/test/resources/released/names-0.3.0.txt")));
+    void noReleasedNameIsRemoved() throws IOException {
+        Set<String> missing = new TreeSet<>();
+        try (Stream<Path> releases =
+                Files.list(Code.root().resolve("tests/tidy/src/test/resources/released"))) {
+            releases.flatMap(file -> Code.read(file).lines()).forEach(missing::add);
+        }
+        assertThat(missing).isNotEmpty();
         try (Stream<Path> launcher = Files.walk(Code.root().resolve("server/src/dist"))) {
             Stream.concat(
                             launcher.filter(Files::isRegularFile),

@@ -114,6 +114,21 @@ record Signatures(SortedMap<String, SortedSet<String>> facts) {
         return new Signatures(kept);
     }
 
+    /// Without the facts that an earlier release promises. A changed type keeps all its abstract methods, since
+    /// [#brokenBy] reports any other.
+    Signatures without(Signatures earlier) {
+        SortedMap<String, SortedSet<String>> added = new TreeMap<>();
+        facts.forEach((type, its) -> {
+            Set<String> before = earlier.facts.getOrDefault(type, new TreeSet<>());
+            if (!its.equals(before)) {
+                SortedSet<String> kept = new TreeSet<>(its);
+                kept.removeIf(fact -> before.contains(fact) && !fact.startsWith(ABSTRACT));
+                added.put(type, kept);
+            }
+        });
+        return new Signatures(added);
+    }
+
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         facts.forEach((type, its) -> {

@@ -98,7 +98,7 @@ class SignaturesTest {
         }
     }
 
-    /// Records a release from its built checkout: `-Dquorate.record=NAME -Dquorate.checkout=DIR`.
+    /// Records what a release adds, from its built checkout: `-Dquorate.record=NAME -Dquorate.checkout=DIR`.
     @Test
     @EnabledIfSystemProperty(named = "quorate.checkout", matches = ".+")
     void aReleaseIsRecorded() throws IOException {
@@ -106,6 +106,12 @@ class SignaturesTest {
                 Signatures.ofCheckout(Path.of(System.getProperty("quorate.checkout")))
                         .withoutInternalMembers();
         Path file = RECORDED.resolve(System.getProperty("quorate.record") + ".txt");
+        Files.deleteIfExists(file);
+        try (Stream<Path> files = Files.list(RECORDED)) {
+            for (Path earlier : files.sorted().toList()) {
+                release = release.without(Signatures.parse(Files.readAllLines(earlier)));
+            }
+        }
         Files.write(file, release.lines());
         assertThat(Signatures.parse(Files.readAllLines(file))).isEqualTo(release);
     }
