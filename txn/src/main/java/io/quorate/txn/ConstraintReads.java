@@ -99,6 +99,11 @@ record ConstraintReads(
     }
 
     @Override
+    public @Nullable ByteSlice getCommitted(ByteSlice key, Timestamp snapshot) {
+        return parts.snapshots().unvalidatedReader(snapshot).get(key);
+    }
+
+    @Override
     public void requireUnchanged(ByteSlice key) {
         if (!locking.isPessimistic()
                 && parts.snapshots().hasNestedSnapshots()

@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RowLock;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.List;
@@ -129,6 +130,13 @@ public class AdaptedTransaction extends ForwardingTransaction<Transaction>
     @Override
     public @Nullable ByteSlice getNewest(ByteSlice key) {
         return get(key);
+    }
+
+    @Override
+    public @Nullable ByteSlice getCommitted(ByteSlice key, Timestamp snapshot) {
+        throw new QuorateException(
+                ErrorCode.FEATURE_NOT_SUPPORTED,
+                "this transaction cannot read an earlier version of a row");
     }
 
     @Override

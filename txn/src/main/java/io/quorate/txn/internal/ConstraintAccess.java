@@ -2,6 +2,7 @@ package io.quorate.txn.internal;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RowLock;
+import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,10 @@ public interface ConstraintAccess {
 
     /// The transaction's own version of a key, or else the newest committed one. SERIALIZABLE does not validate this read.
     @Nullable ByteSlice getNewest(ByteSlice key);
+
+    /// The committed version of a key at one of the transaction's snapshots, even if the transaction has written the key.
+    /// SERIALIZABLE does not validate this read.
+    @Nullable ByteSlice getCommitted(ByteSlice key, Timestamp snapshot);
 
     /// For a key that makes a check fail. An optimistic READ COMMITTED statement runs again if the key has changed, and a
     /// function or trigger may have seen that. In pessimistic mode the key's lock does this.

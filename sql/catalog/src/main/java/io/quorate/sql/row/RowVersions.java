@@ -32,7 +32,7 @@ public final class RowVersions {
     }
 
     /// Bulk loads and older releases store no writer. A checksum stands in, which changes with the row's values.
-    public static long writerOf(ByteSlice value) {
+    private static long writerOf(ByteSlice value) {
         return columnsEnd(value) == value.length()
                 ? Types.normalXid(Tids.checksum(value))
                 : Integer.toUnsignedLong(

@@ -89,8 +89,9 @@ public final class Cursors implements PortalOwner, TransactionListener {
                         hold ? Lifetime.SESSION_IF_COMMITTED : Lifetime.TRANSACTION,
                         savepoints,
                         charge(portal, parameterBytes)));
-        if (portal instanceof DeclaredCursor cursor) {
-            cursor.watchMoves();
+        InternalTransaction transaction = active.current();
+        if (portal instanceof DeclaredCursor cursor && transaction != null) {
+            cursor.watchMoves(transaction);
         }
     }
 
@@ -243,6 +244,11 @@ public final class Cursors implements PortalOwner, TransactionListener {
     @Override
     public void rollbackTo(int savepointsBefore) {
         closeIf(entry -> entry.savepoints() > savepointsBefore);
+        for (Entry entry : open.values()) {
+            if (entry.portal() instanceof DeclaredCursor cursor) {
+                cursor.noteRollback();
+            }
+        }
     }
 
     @Override

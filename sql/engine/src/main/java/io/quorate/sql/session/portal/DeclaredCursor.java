@@ -16,13 +16,14 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.UtilityStatement.Fetch;
 import io.quorate.sql.row.Keys;
-import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.session.prepared.StatementHandle;
-import io.quorate.sql.type.Types;
 import io.quorate.sql.type.value.Tids;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.internal.ConstraintAccess;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,12 @@ public final class DeclaredCursor extends NamedPortal {
 
     /// The time in [RowMoves] at which it was opened; -1 unless it is updatable.
     private long watchesSince = -1;
+
+    /// The snapshot of an updatable cursor.
+    private Timestamp snapshot = Timestamp.ZERO;
+
+    /// The rows up to this position may have lost their locks in a rollback to a savepoint.
+    private long unlockedUpTo;
 
     /// The row at `position`, if there is one.
     private @Nullable Object @Nullable [] current;
@@ -117,9 +124,15 @@ public final class DeclaredCursor extends NamedPortal {
         }
     }
 
-    void watchMoves() {
+    void noteRollback() {
+        unlockedUpTo = computed;
+    }
+
+    /// @param transaction whose last statement is the cursor's query
+    void watchMoves(InternalTransaction transaction) {
         if (source instanceof RowPortal portal
                 && portal.plan().physical().columns().size() > columns().size()) {
+            snapshot = transaction.readTimestamp();
             watchesSince = owner.moves().now();
             owner.moves().watch();
         }
@@ -170,7 +183,7 @@ public final class DeclaredCursor extends NamedPortal {
                                 member -> Keys.ofIndex(member, member.primary()).contains(key))) {
             throw invalidState("was opened before table \"" + table.name() + "\" was rewritten");
         }
-        return presentKey(tid, !query.locking().isEmpty(), transaction);
+        return presentKey(tid, !query.locking().isEmpty() && position > unlockedUpTo, transaction);
     }
 
     /// The key that a fetched row has now, or null if this transaction has deleted it. Throws if another row may have taken the key.
@@ -178,14 +191,12 @@ public final class DeclaredCursor extends NamedPortal {
             ByteSlice tid, boolean isLocked, InternalTransaction transaction) {
         ByteSlice key = Tids.keyOf(tid);
         boolean knowsMoves = owner.moves().isCompleteSince(watchesSince);
-        if (knowsMoves) {
-            ByteSlice present = owner.moves().follow(key, watchesSince);
-            if (isLocked || !key.equals(present)) {
-                return present;
-            }
+        ByteSlice present = knowsMoves ? owner.moves().follow(key, watchesSince) : key;
+        if (knowsMoves && (isLocked || snapshot.equals(transaction.readTimestamp()))) {
+            return present;
         }
-        ByteSlice value = transaction.beforeStatement(() -> transaction.get(key));
-        if (value != null && Tids.ofRow(key, value).equals(tid)) {
+        if (key.equals(present)
+                && isVersion(tid, transaction.beforeStatement(() -> transaction.get(key)))) {
             return key;
         }
         if (!knowsMoves) {
@@ -196,15 +207,23 @@ public final class DeclaredCursor extends NamedPortal {
                                     + "\" to follow its changed row")
                     .withHint("Change the row by its primary key.");
         }
-        if (value != null
-                && RowVersions.writerOf(value) == Types.xid(transaction.start().value())) {
-            return key;
+        // The transaction's own changes lead from the fetched row only if no other commit came
+        // between.
+        ConstraintAccess versions = transaction.constraints();
+        ByteSlice committed = versions.getCommitted(key, transaction.readTimestamp());
+        if (isVersion(tid, committed)
+                || Objects.equals(committed, versions.getCommitted(key, snapshot))) {
+            return present;
         }
         throw new QuorateException(
                         ErrorCode.SERIALIZATION_FAILURE,
                         "could not serialize access due to concurrent update")
                 .withDetail("The row has changed since cursor \"" + name() + "\" read it.")
                 .withHint("Declare the cursor FOR UPDATE.");
+    }
+
+    private static boolean isVersion(ByteSlice tid, @Nullable ByteSlice value) {
+        return value != null && Tids.ofRow(Tids.keyOf(tid), value).equals(tid);
     }
 
     /// Whether the table is the scanned one, or one of its partitions or inheritors.
