@@ -104,6 +104,8 @@ final class ConditionBinder {
         if (condition.left() instanceof Expression.NullLiteral && !isRecord(right)) {
             return new Expr.IsNull(right, !condition.negated());
         }
+        left = RowKeyOperands.beside(right, left, expressions.binding(), condition.position());
+        right = RowKeyOperands.beside(left, right, expressions.binding(), condition.position());
         Callee equality = operators.equality(left, right, "IS DISTINCT FROM", condition.position());
         return new Expr.IsDistinct(
                 equality,
@@ -442,7 +444,7 @@ final class ConditionBinder {
         int position = quantified.position();
 
         Expr left = expressions.bind(quantified.left());
-        Expr array = expressions.bind(quantified.array());
+        Expr array = RowKeyOperands.quantified(left, expressions.bind(quantified.array()));
         DeclaredType declared = expressions.binding().declaredType(quantified.array());
         long domain =
                 Coercer.isUnknown(array)
@@ -576,8 +578,11 @@ final class ConditionBinder {
         List<Expr> coercedRights = new ArrayList<>();
         int last = lefts.size() - 1;
         for (int i = 0; i <= last; i++) {
-            Expr left = lefts.get(i);
-            Expr right = rights.get(i);
+            Expr left =
+                    RowKeyOperands.beside(
+                            rights.get(i), lefts.get(i), expressions.binding(), position);
+            Expr right =
+                    RowKeyOperands.beside(left, rights.get(i), expressions.binding(), position);
             Callee comparison =
                     operators.builtIn(
                             i == last ? symbol : strict, left.type(), right.type(), position);

@@ -15,6 +15,7 @@ import io.quorate.sql.bind.resolve.CollatedSort;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.FieldAccess;
 import io.quorate.sql.bind.resolve.OperatorBinder;
+import io.quorate.sql.bind.resolve.RowKeyOperands;
 import io.quorate.sql.bind.resolve.Sorting;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
@@ -177,8 +178,13 @@ public final class QueryBinder {
             operands.add(operators.argument(resolved, 0, left.get(i), position));
         }
         BoundRel coerced =
-                bound.coerced(
-                        i -> expr -> operators.argument(comparisons.get(i), 1, expr, position));
+                bound.coerced(i ->
+                        expr ->
+                                operators.argument(
+                                        comparisons.get(i),
+                                        1,
+                                        RowKeyOperands.quantified(left.get(i), expr),
+                                        position));
         List<Expr> arguments = closure.argumentsOf(coerced.rel());
         return new Expr.Subquery(
                 kind,

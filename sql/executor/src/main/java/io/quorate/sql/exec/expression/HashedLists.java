@@ -2,6 +2,7 @@ package io.quorate.sql.exec.expression;
 
 import io.quorate.sql.algebra.EqualityList;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
@@ -60,7 +61,7 @@ final class HashedLists {
         if (type == null) {
             return null;
         }
-        boolean isFixed = EqualityList.isFixed(expr.array());
+        boolean isFixed = EqualityList.isFixed(expr.array()) || isStableCall(expr.array());
         Object key = new Object();
         return (frame, row) -> {
             Object operand = left.evaluate(frame, row);
@@ -76,6 +77,14 @@ final class HashedLists {
             Boolean found = set.contains(new @Nullable Object[] {operand});
             return expr.all() ? Conditions.negated(found) : found;
         };
+    }
+
+    /// Whether it is a stable built-in function of fixed arguments, which has one value in a statement.
+    private static boolean isStableCall(Expr array) {
+        return array instanceof Expr.Call call
+                && !call.callee().isUserDefined()
+                && !Exprs.isVolatile(call)
+                && call.children().stream().allMatch(EqualityList::isFixed);
     }
 
     /// The array that an expression met last. It is hashed when it comes again, as that of a parameter, of a subquery or of

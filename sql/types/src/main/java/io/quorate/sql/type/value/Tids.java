@@ -16,7 +16,7 @@ public final class Tids {
     static final ByteSlice POSITION_MARK = ByteSlice.utf8("(");
 
     /// `(0,0)`, the one position that compares with rows as in PostgreSQL: it precedes them all.
-    private static final ByteSlice START = POSITION_MARK.concat(ByteSlice.wrap(new byte[6]));
+    static final ByteSlice START = POSITION_MARK.concat(ByteSlice.wrap(new byte[6]));
 
     private Tids() {}
 
@@ -41,7 +41,7 @@ public final class Tids {
 
     /// The key for bytes that a client compares with `ctid`: a key, or the text of a `tid` that its driver has read as bytes.
     public static ByteSlice keyFromClient(ByteSlice bytes, SessionFormat session) {
-        if (!bytes.startsWith(POSITION_MARK)) {
+        if (!bytes.startsWith(POSITION_MARK) || bytes.equals(START)) {
             return bytes;
         }
         ByteSlice tid =
