@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.role;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -49,14 +50,13 @@ final class GrantTargets {
         return grantees;
     }
 
-    /// What ALL PRIVILEGES means in a statement.
+    /// What ALL PRIVILEGES means in a statement. In a dump of PostgreSQL 17 or later it includes MAINTAIN.
     static Set<Right> all(GrantRights statement, Kind kind, DdlSession session) {
-        if (kind == Kind.TABLE && !statement.revoke() && session.restoresNewerDump()) {
-            session.warn(
-                    "01007",
-                    "GRANT ALL does not include MAINTAIN, unlike in PostgreSQL 17 and later");
-        }
-        return statement.revoke() ? kind.validRights() : kind.rights();
+        return statement.revoke()
+                        || (session.restoresNewerDump()
+                                && session.changes().allows(ClusterFeature.MAINTAIN_PRIVILEGE))
+                ? kind.validRights()
+                : kind.rights();
     }
 
     static Set<Right> rights(Privilege privilege, Kind kind) {

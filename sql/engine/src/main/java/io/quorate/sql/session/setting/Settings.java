@@ -286,6 +286,8 @@ public final class Settings {
         } else {
             authorizeReset(name);
         }
+        // Every dump begins with statement_timeout, so earlier settings are not its own.
+        hasSetTransactionTimeout &= !key.equals("statement_timeout");
         hasSetTransactionTimeout |= key.equals("transaction_timeout");
         String accepted = value == null ? resetValue(key) : accept(definition, value);
         if (value != null && key.equals(Configuration.DEFAULT_SETTING)) {
