@@ -268,7 +268,7 @@ public final class Schema {
     }
 
     /// The schemas to look in for a name, that of temporary objects under its real name.
-    private List<String> candidates(@Nullable String schema, List<String> searchPath) {
+    public List<String> candidates(@Nullable String schema, List<String> searchPath) {
         if (schema == null) {
             return searchPath;
         }

@@ -113,7 +113,10 @@ public final class ObjectIndex {
 
     /// In `schemaName` if it is given, otherwise in pg_catalog and then along the search path.
     @Nullable Named relation(@Nullable String schemaName, String name, List<String> searchPath) {
-        for (String candidate : schemaName == null ? effective(searchPath) : List.of(schemaName)) {
+        for (String candidate :
+                schemaName == null
+                        ? effective(searchPath)
+                        : schema.candidates(schemaName, searchPath)) {
             Named found = relationIn(candidate, name);
             if (found != null) {
                 return found;
