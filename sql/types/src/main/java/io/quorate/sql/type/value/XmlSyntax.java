@@ -13,6 +13,7 @@ import javax.xml.XMLConstants;
 import javax.xml.parsers.ParserConfigurationException;
 import javax.xml.parsers.SAXParser;
 import javax.xml.parsers.SAXParserFactory;
+import org.jspecify.annotations.Nullable;
 import org.xml.sax.Attributes;
 import org.xml.sax.InputSource;
 import org.xml.sax.SAXException;
@@ -31,6 +32,13 @@ final class XmlSyntax {
     private static final Pattern PROLOG_ITEM =
             Pattern.compile("\\s++|<!--.*?-->|<\\?.*?\\?>", Pattern.DOTALL);
 
+    /// The characters beyond Latin-1 that the fifth edition of XML 1.0 allows in names. Those of `inner` cannot begin one.
+    private static final Pattern NAME_CHARACTER =
+            Pattern.compile(
+                    "(?<inner>[\\x{300}-\\x{36F}\\x{203F}\\x{2040}])"
+                            + "|[\\x{100}-\\x{2FF}\\x{370}-\\x{37D}\\x{37F}-\\x{1FFF}\\x{200C}\\x{200D}\\x{2070}-\\x{218F}"
+                            + "\\x{2C00}-\\x{2FEF}\\x{3001}-\\x{D7FF}\\x{F900}-\\x{FDCF}\\x{FDF0}-\\x{FFFD}\\x{10000}-\\x{EFFFF}]");
+
     private static final int DEPTH_MAX = 1_000;
     private static final int ATTRIBUTES_MAX = 10_000;
     private static final int NAME_CHARACTERS_MAX = 50_000;
@@ -44,6 +52,27 @@ final class XmlSyntax {
 
     /// Throws INVALID_XML_CONTENT.
     static void check(String text) {
+        String error = errorIn(text);
+        if (error != null && errorIn(withOlderNames(text)) != null) {
+            throw new QuorateException(ErrorCode.INVALID_XML_CONTENT, "invalid XML content")
+                    .withDetail(error);
+        }
+    }
+
+    /// Escapes name characters for the JDK's parser, which knows only those of the fourth edition. Distinct names stay distinct.
+    private static String withOlderNames(String text) {
+        return NAME_CHARACTER
+                .matcher(text)
+                .replaceAll(match -> {
+                    Cancellation.step();
+                    String mark = match.group("inner") == null ? "\u0100" : "\u0300";
+                    return mark
+                            + Integer.toString(match.group().codePointAt(0), Character.MAX_RADIX)
+                            + "_";
+                });
+    }
+
+    private static @Nullable String errorIn(String text) {
         StatementMemory.need(BYTES_PER_CHARACTER * text.length());
         Matcher declaration = DECLARATION.matcher(text);
         String body = declaration.lookingAt() ? text.substring(declaration.end()) : text;
@@ -52,9 +81,9 @@ final class XmlSyntax {
         try {
             newParser(text.length())
                     .parse(new InputSource(new StringReader(document)), new CancellableHandler());
+            return null;
         } catch (SAXException | IOException malformed) {
-            throw new QuorateException(ErrorCode.INVALID_XML_CONTENT, "invalid XML content")
-                    .withDetail(String.valueOf(malformed.getMessage()));
+            return String.valueOf(malformed.getMessage());
         }
     }
 

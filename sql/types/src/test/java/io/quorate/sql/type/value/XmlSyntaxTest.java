@@ -10,6 +10,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class XmlSyntaxTest {
+    @Test
+    void namesFollowTheFifthEdition() {
+        for (String legal : List.of("<ስም>ስ</ስም>", "<𠮷 €='1' ș='2'/>", "<a‿b/>")) {
+            assertThatCode(() -> XmlSyntax.check(legal)).as(legal).doesNotThrowAnyException();
+        }
+        for (String illegal :
+                List.of("<ስ></ም>", "<‿/>", "<a×/>", "<a €='1' €='2'/>", "<ș>&#1;</ș>")) {
+            assertThatCode(() -> XmlSyntax.check(illegal))
+                    .as(illegal)
+                    .hasMessageContaining("invalid XML");
+        }
+    }
+
     /// The file is malformed, so reading it would fail the check.
     @Test
     void externalEntitiesAreNotRead(@TempDir Path directory) throws IOException {
