@@ -14,11 +14,13 @@ import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Derives the co-location groups of one database, and the preferred zones of its tables.
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// holds no keys, but passes a link on to its partitions. Linked tables form one group for each preferred zone.
 final class DatabasePlacement {
     /// Every slice costs a region for each member. Tables beyond this stay out, old partitions first.
-    private static final int MEMBERS_MAX = 256;
+    static final int MEMBERS_MAX = 256;
 
     /// The root of a group is the first in this order.
     private static final Comparator<Candidate> ROOT_FIRST =
@@ -45,6 +47,7 @@ final class DatabasePlacement {
 
     private final Map<Long, String> zones = new HashMap<>();
     private final List<ColocationGroup> groups = new ArrayList<>();
+    private final Set<Long> beyondLimit = new HashSet<>();
 
     /// A table that may join a group, as a node of a union-find forest.
     private static final class Candidate {
@@ -100,6 +103,11 @@ final class DatabasePlacement {
 
     List<ColocationGroup> groups() {
         return groups;
+    }
+
+    /// Whether the table stays out of its group because that is full.
+    boolean isBeyondLimit(TableDescriptor table) {
+        return beyondLimit.contains(table.oid());
     }
 
     /// By the oid of the table. A table without an entry follows the cluster.
@@ -214,6 +222,8 @@ final class DatabasePlacement {
             List<Member> own = membersOf(each);
             if (members.size() + own.size() <= MEMBERS_MAX) {
                 members.addAll(own);
+            } else {
+                beyondLimit.add(each.table.oid());
             }
         }
         if (members.size() < 2) {

@@ -104,6 +104,11 @@ public final class PlacementOptions {
         if (type == null) {
             return "its primary key is hash-sharded or does not begin with a simple type";
         }
+        if (new DatabasePlacement(schema).isBeyondLimit(table)) {
+            return "the group would exceed "
+                    + DatabasePlacement.MEMBERS_MAX
+                    + " tables and indexes";
+        }
         List<TableDescriptor> others =
                 schema.tables().stream()
                         .filter(other ->

@@ -33,6 +33,21 @@ class GroupStatementsTest extends SqlOnNodes {
     }
 
     @Test
+    void aTableThatAFullGroupLeavesOutGetsAWarning() {
+        String create = "CREATE TABLE %s (id int PRIMARY KEY%s) WITH (colocation_group = shop)";
+        StringBuilder indexed = new StringBuilder();
+        for (int column = 1; column < 32; column++) {
+            indexed.append(", c%1$d int, UNIQUE (id, c%1$d)".formatted(column));
+        }
+        for (int table = 0; table < 8; table++) {
+            assertThat(notices(create.formatted("wide" + table, indexed))).isEmpty();
+        }
+        assertThat(notices(create.formatted("extra", "")))
+                .containsExactly(
+                        "table \"extra\" stays out of co-location group \"shop\" while the group would exceed 256 tables and indexes");
+    }
+
+    @Test
     void keysAndParametersDecideWhoIsInAGroup() {
         createShop();
         run(
