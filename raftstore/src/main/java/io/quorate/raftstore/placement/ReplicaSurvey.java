@@ -282,14 +282,15 @@ final class ReplicaSurvey {
                 store.host());
     }
 
+    /// The number of nodes that the cluster should have. A decommission leaves enough, but a recovery removes all and starts
+    /// with one of a higher id. Removed nodes after that one may never have started.
+    static int intendedSize(ClusterMap map) {
+        long former = map.nodes().keySet().stream().takeWhile(map::isRemoved).count();
+        return Math.max(map.nodesIn(NodeRecord.State.ACTIVE).size(), (int) former);
+    }
+
     private int countUnderReplicated(List<ReplicaProgress> replicas) {
-        // A decommission leaves enough nodes, but a recovery removes all and starts with one.
-        ClusterMap map = directory.map();
-        int size =
-                Math.max(
-                        map.nodesIn(NodeRecord.State.ACTIVE).size(),
-                        map.nodesIn(NodeRecord.State.REMOVED).size());
-        int wanted = Math.min(config.replicas(), size);
+        int wanted = Math.min(config.replicas(), intendedSize(directory.map()));
         int count = 0;
         for (ReplicaProgress replica : replicas) {
             if (replica.isLeading()
