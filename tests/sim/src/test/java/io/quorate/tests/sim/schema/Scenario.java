@@ -14,6 +14,7 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
 import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.Client;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SqlConversation;
@@ -67,10 +68,14 @@ public final class Scenario implements AutoCloseable {
     }
 
     Connection connect(int gateway, String database) {
+        return connect(gateway, database, Client.LOCAL);
+    }
+
+    public Connection connect(int gateway, String database, Client client) {
         assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
         Cluster.Node node = cluster.node(new NodeId(gateway));
         return new Connection(
-                node.env(), world.call(node.env(), () -> engines.converse(node, database)));
+                node.env(), world.call(node.env(), () -> engines.converse(node, database, client)));
     }
 
     public Cluster cluster() {
@@ -166,7 +171,7 @@ public final class Scenario implements AutoCloseable {
             this.sql = sql;
         }
 
-        void disconnect() {
+        public void disconnect() {
             world.run(env, sql::close);
         }
 
