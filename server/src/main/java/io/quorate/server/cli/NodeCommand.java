@@ -187,7 +187,7 @@ final class NodeCommand implements Callable<Integer> {
         found.directory().subscribe(map -> network.setPeers(Addresses.ofOthers(self, map, named)));
         MachineEnv env = MachineEnv.of(self, data.toAbsolutePath(), network, turns, new Running());
         network.attach(env);
-        CountDownLatch waiting = Running.announceWait(found.directory().members().toString());
+        CountDownLatch waiting = Running.announceWait(self, found.directory().members());
         QuorateNode node =
                 new QuorateNode(
                         takesFaults ? FaultCommands.follow(System.in, env) : env,

@@ -79,14 +79,18 @@ final class Running implements Halt {
     }
 
     /// Logs every ten seconds what the node waits for, until the result is counted down.
-    static CountDownLatch announceWait(String peers) {
+    static CountDownLatch announceWait(NodeId self, List<NodeId> peers) {
         CountDownLatch ready = new CountDownLatch(1);
         Thread.ofVirtual()
                 .name("announce-wait")
                 .start(() -> {
                     try {
                         while (!ready.await(NOTICE_SECONDS, TimeUnit.SECONDS)) {
-                            log.warn("waiting for a majority of the cluster peers={}", peers);
+                            if (peers.equals(List.of(self))) {
+                                log.warn("still starting node={}", self);
+                            } else {
+                                log.warn("waiting for a majority of the cluster peers={}", peers);
+                            }
                         }
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
