@@ -50,8 +50,11 @@ final class Restrictions {
         }
         Matcher revoke = REVOKE.matcher(statement);
         if (revoke.lookingAt()) {
-            return !leftBehind.contains(revoke.group("name"))
-                    && !UNDEFINED.contains(failure.getSQLState());
+            String name = revoke.group("name");
+            // An extension's view, such as pg_stat_statements, is a system view here.
+            String builtIn = name.replaceFirst("^" + Dump.NAME + "\\.", "pg_catalog.");
+            return !leftBehind.contains(name)
+                    && (!UNDEFINED.contains(failure.getSQLState()) || target.hasRelation(builtIn));
         }
         Matcher creation = CREATION.matcher(statement);
         if (creation.lookingAt()) {

@@ -25,11 +25,12 @@ final class SharedRoles {
     private static final String PASSWORDS =
             "SELECT usename, 'its password', passwd, valuntil::text FROM pg_shadow WHERE passwd IS NOT NULL";
 
+    /// PostgreSQL 15 has no column `set_option`.
     private static final String MEMBERSHIPS =
             """
             SELECT unnest(ARRAY[m.rolname, g.rolname]), format('the membership of %I in %I', m.rolname, g.rolname),
-                admin_option::text, pg_has_role(m.oid, g.oid, 'USAGE')::text
-            FROM pg_auth_members JOIN pg_roles m ON m.oid = member JOIN pg_roles g ON g.oid = roleid WHERE NOT m.rolsuper
+                admin_option::text, pg_has_role(m.oid, g.oid, 'USAGE')::text, coalesce(to_jsonb(a) ->> 'set_option', 'true')
+            FROM pg_auth_members a JOIN pg_roles m ON m.oid = member JOIN pg_roles g ON g.oid = roleid WHERE NOT m.rolsuper
             """;
 
     private SharedRoles() {}

@@ -200,6 +200,8 @@ final class MigrateCommandTest {
                 """
                 CREATE ROLE boss; CREATE USER app PASSWORD 'hush-hush'; CREATE ROLE team; CREATE ROLE hr CREATEROLE IN ROLE team;
                 ALTER ROLE clerk SET role = staff; REVOKE ALL ON FUNCTION pg_sleep FROM PUBLIC;
+                REVOKE SET OPTION FOR staff FROM guest;
+                CREATE EXTENSION pg_stat_statements; REVOKE ALL ON pg_stat_statements FROM PUBLIC;
                 CREATE POLICY "a ON b" ON t AS RESTRICTIVE USING (point(n, n) IS NULL);
                 CREATE RULE frozen AS ON DELETE TO t DO INSTEAD NOTHING;
                 CREATE TRIGGER "c ON d" BEFORE UPDATE OF n ON t FOR EACH ROW WHEN (point(new.n, 0) IS NULL)
@@ -209,7 +211,7 @@ final class MigrateCommandTest {
         StringBuilder output = new StringBuilder();
         assertThatThrownBy(migration("second", output::append)::start)
                 .hasMessageContaining("pass --accept-wider-access");
-        assertThat(output).contains("access: 11,");
+        assertThat(output).contains("access: 14,");
         assertThat(output.substring(0, output.indexOf("REFUSED")))
                 .contains(
                         "boss differs in SUPERUSER",
@@ -219,6 +221,8 @@ final class MigrateCommandTest {
                         "CREATEROLE",
                         "ALTER ROLE clerk SET",
                         "pg_sleep",
+                        "guest differs in the membership of guest in staff",
+                        "pg_stat_statements",
                         "a ON b",
                         "c ON d",
                         "RULE frozen");
