@@ -85,6 +85,8 @@ final class BankConsole implements DemoNodes.Console {
             case "GET /api/overview",
                     "GET /api/regions",
                     "GET /api/sizes",
+                    "GET /api/jobs",
+                    "POST /api/cancel-job",
                     "GET /api/events",
                     "GET /api/statements",
                     "GET /api/transactions" ->
@@ -124,7 +126,13 @@ final class BankConsole implements DemoNodes.Console {
         try {
             HttpResponse<byte[]> reply =
                     client.send(
-                            HttpRequest.newBuilder(uri).timeout(NODE_TIMEOUT).build(),
+                            HttpRequest.newBuilder(uri)
+                                    .method(
+                                            request.method(),
+                                            HttpRequest.BodyPublishers.ofString(request.body()))
+                                    .header("Content-Type", request.header("content-type"))
+                                    .timeout(NODE_TIMEOUT)
+                                    .build(),
                             HttpResponse.BodyHandlers.ofByteArray());
             return Response.of(
                     reply.statusCode(),

@@ -1,0 +1,75 @@
+package io.quorate.server.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.server.cli.QuorateCommand;
+import io.quorate.server.released.Released;
+import java.io.BufferedReader;
+import java.io.PipedReader;
+import java.io.PipedWriter;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The console of the bank demo serves every page of a node's console.
+@Timeout(400)
+@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+final class BankConsoleTest {
+    private static final String JSON = "Content-Type: application/json";
+
+    @Test
+    void requestsOfTheOtherPagesReachANode(@TempDir Path directory) throws Exception {
+        PipedReader printed = new PipedReader(1 << 20);
+        PrintWriter out = new PrintWriter(new PipedWriter(printed));
+        FutureTask<Integer> demo =
+                new FutureTask<>(() -> {
+                    try (out) {
+                        return QuorateCommand.run(
+                                out,
+                                "demo",
+                                "bank",
+                                "--console",
+                                "--seconds=300",
+                                "--workers=4",
+                                "--data=" + directory);
+                    }
+                });
+        Thread.ofPlatform().start(demo);
+        String url =
+                new BufferedReader(printed)
+                        .lines()
+                        .filter(line -> line.contains("http://"))
+                        .findFirst()
+                        .orElseThrow();
+
+        int port = URI.create(url.substring(url.indexOf("http://"))).getPort();
+        try {
+            for (String route : Released.lines("routes")) {
+                if (route.startsWith("GET /api/")) {
+                    assertThat(answer(port, route, "").status()).as(route).isEqualTo(200);
+                }
+            }
+            assertThat(answer(port, "POST /api/cancel-job", "{\"id\": 77}").body())
+                    .contains("job 77");
+        } finally {
+            ServedCluster.send(port, "POST /api/bank/finish", "{}", JSON);
+            demo.get();
+        }
+    }
+
+    /// Asks again, as the page does, while the node is too slow to answer.
+    private static ServedCluster.Reply answer(int port, String route, String body)
+            throws Exception {
+        for (int attempt = 1; ; attempt++) {
+            ServedCluster.Reply reply = ServedCluster.send(port, route, body, JSON);
+            if (reply.status() != 503 || attempt == 10) {
+                return reply;
+            }
+        }
+    }
+}
