@@ -18,7 +18,7 @@ public final class RowKeyOperands {
     private static final SqlType BYTEA_ARRAY =
             Check.present(SqlType.arrayOf(SqlType.BYTEA), "it is built in");
     private static final Callee ROW_KEY = conversion(-998_003, SqlType.BYTEA);
-    private static final Callee ROW_KEYS = conversion(-998_004, BYTEA_ARRAY);
+    private static final Callee ROW_KEYS = conversion(Tids.KEYS_FUNCTION_OID, BYTEA_ARRAY);
 
     private RowKeyOperands() {}
 

@@ -2,10 +2,10 @@ package io.quorate.sql.exec.expression;
 
 import io.quorate.sql.algebra.EqualityList;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.value.Tids;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +61,7 @@ final class HashedLists {
         if (type == null) {
             return null;
         }
-        boolean isFixed = EqualityList.isFixed(expr.array()) || isStableCall(expr.array());
+        boolean isFixed = EqualityList.isFixed(expr.array()) || isFixedRowKeys(expr.array());
         Object key = new Object();
         return (frame, row) -> {
             Object operand = left.evaluate(frame, row);
@@ -79,11 +79,10 @@ final class HashedLists {
         };
     }
 
-    /// Whether it is a stable built-in function of fixed arguments, which has one value in a statement.
-    private static boolean isStableCall(Expr array) {
+    /// Whether it converts a fixed array to the keys of rows. Other stable calls can change between the fetches of a cursor.
+    private static boolean isFixedRowKeys(Expr array) {
         return array instanceof Expr.Call call
-                && !call.callee().isUserDefined()
-                && !Exprs.isVolatile(call)
+                && call.callee().oid() == Tids.KEYS_FUNCTION_OID
                 && call.children().stream().allMatch(EqualityList::isFixed);
     }
 

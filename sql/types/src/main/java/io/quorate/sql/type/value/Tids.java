@@ -11,6 +11,8 @@ import java.util.zip.CRC32C;
 /// The values of `tid`, as bytes. One that names a row version is the row's key and a checksum of its stored value. Any other
 /// is a plain position such as `(12,3)`: a mark and six bytes.
 public final class Tids {
+    /// The internal function that applies [#keyFromClient] to the elements of an array.
+    public static final int KEYS_FUNCTION_OID = -998_004;
 
     /// Sorts before the first byte of any row's key.
     static final ByteSlice POSITION_MARK = ByteSlice.utf8("(");
