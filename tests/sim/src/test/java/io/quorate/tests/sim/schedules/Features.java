@@ -455,7 +455,13 @@ final class Features {
         g.change(
                 "CREATE " + g.oneOf("", "UNIQUE ") + "INDEX added ON {table} " + columns,
                 "DROP INDEX IF EXISTS added");
-        g.change("ALTER TABLE {table} ALTER n TYPE int USING n + 1", "");
+        if (g.alternatives("relation").contains("v")) {
+            // A column that a view uses cannot change its type.
+            g.define(alter + " ADD spare int");
+            g.change(alter + " ALTER spare TYPE int USING n + 1", "");
+        } else {
+            g.change("ALTER TABLE {table} ALTER n TYPE int USING n + 1", "");
+        }
         g.change("TRUNCATE {table} CASCADE", "");
     }
 

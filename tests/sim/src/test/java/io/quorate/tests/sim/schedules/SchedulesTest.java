@@ -20,6 +20,8 @@ class SchedulesTest {
     /// Consecutive seeds share a schema and a cluster.
     private static final int SEEDS_PER_SCHEMA = 50;
 
+    private static final int SEEDS_PER_PROGRESS_LINE = 1000;
+
     private final boolean keepsGoing = Boolean.getBoolean("quorate.keepGoing");
     private final Pattern schemas =
             Pattern.compile(System.getProperty("quorate.schemas", ""), Pattern.DOTALL);
@@ -45,6 +47,9 @@ class SchedulesTest {
                         Math.min(first + count, (seed / SEEDS_PER_SCHEMA + 1) * SEEDS_PER_SCHEMA);
                 runOnOneSchema(postgres, seed, end);
                 seed = end;
+                if (seed % SEEDS_PER_PROGRESS_LINE == 0) {
+                    System.out.printf("seeds %d to %d: %s%n", first, seed - 1, counts);
+                }
             }
         }
         int total = counts.values().stream().mapToInt(Integer::intValue).sum();
