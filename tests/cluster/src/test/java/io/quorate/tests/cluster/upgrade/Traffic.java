@@ -329,9 +329,10 @@ final class Traffic {
         if (isActive) {
             String writer = "SELECT xmin FROM account WHERE id = 8";
             String before = a.value(writer);
-            assertThat(b.value(touch(8) + " AND xmin = '%s' RETURNING xmin".formatted(before)))
-                    .isNotEqualTo(before)
-                    .isEqualTo(a.value(writer));
+            String update = touch(8) + " AND xmin = '%s' RETURNING xmin".formatted(before);
+            assertThat(b.column(update, "xmin"))
+                    .doesNotContain(before)
+                    .containsExactly(a.value(writer));
         }
     }
 
