@@ -89,6 +89,7 @@ final class LeafForwarder {
                             explain,
                             home);
             CompiledPlan first = statements.getFirst().plan();
+            boolean hadStart = root.startedAt() != null;
             long askedNanos = node.env().clock().bootNanos();
             CallResult<ForwardReply> called =
                     sharesLocks(root, statements)
@@ -108,7 +109,9 @@ final class LeafForwarder {
                 return List.of();
             }
             sequences.continueFrom(reply.sequences(), schema);
-            if (first.isPointQuery() && starter.mayReadNewest()) {
+            // In both cases the leaf has drawn a timestamp since the call began.
+            boolean drewStart = !hadStart && root.startedAt() != null;
+            if ((drewStart || first.isPointQuery()) && starter.mayReadNewest()) {
                 leases.confirmWith(reply.timestamp(), askedNanos);
             }
             List<ForwardedResult> results = new ArrayList<>(reply.results().size());

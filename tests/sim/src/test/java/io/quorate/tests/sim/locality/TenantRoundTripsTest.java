@@ -135,6 +135,19 @@ class TenantRoundTripsTest {
                 .orElseThrow();
     }
 
+    /// The runs last longer than a confirmation of the schema lease is valid.
+    @Test
+    void aForwardedStartSparesAPointQueryItsTimestamp() {
+        String operation =
+                "BEGIN; SELECT count(*) FROM products WHERE tenant = $1 AND category = 3; "
+                        + "SELECT stock FROM products WHERE tenant = $1 AND id = 1; ROLLBACK";
+        cheapest(4, operation, 5, 0);
+        assertThat(
+                        IntStream.range(0, 6)
+                                .mapToLong(_ -> shop.measure(4, requestsOf(operation, 5, 0), true)))
+                .containsOnly(3L);
+    }
+
     @Test
     void aBatchOfQueriesSharesOneTimestamp() {
         assertThat(
