@@ -333,7 +333,11 @@ public final class RegionAdmin {
 
     /// The region is asked even if it is known to begin there: the boundary may be an automatic one, or merged away. A
     /// refusal corrects the cached borders.
+    ///
+    /// A slow split refuses its own retry, and the router then reports an unknown outcome before the timeout. A new request
+    /// finds out whether the boundary exists.
     private void splitAt(ByteSlice key) {
+        long beginNanos = env.clock().nanos();
         for (int tries = 1; ; tries++) {
             RegionId id = new RegionId(meta.allocateIds(1));
             SendResult result =
@@ -345,7 +349,13 @@ public final class RegionAdmin {
                     && client.regionOf(key).range().start().equals(key)) {
                 return;
             }
-            if (!(result instanceof SendResult.Regroup) || tries == SPLIT_TRIES) {
+            boolean hasTime = env.clock().nanos() - beginNanos < Slack.stretch(env, TIMEOUT_NANOS);
+            boolean mayRetry =
+                    result instanceof SendResult.Regroup
+                            || (result instanceof SendResult.Unknown
+                                    && hasTime
+                                    && !Cancellation.isWanted());
+            if (!mayRetry || tries == SPLIT_TRIES) {
                 expectAnswer(result);
                 return;
             }
