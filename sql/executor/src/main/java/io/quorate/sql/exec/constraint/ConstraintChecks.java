@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -154,7 +153,6 @@ public final class ConstraintChecks {
 
     private long queuedBytes;
 
-    private Consumer<Pending> lockTables = _ -> {};
 
     /// Null if the statement defers nothing, and no statement writes inside it.
     private final @Nullable DeferredChecks deferred;
@@ -175,22 +173,10 @@ public final class ConstraintChecks {
                 };
     }
 
-    /// @param locker takes the table locks of each check that is not deferred
-    public void lockTablesWith(Consumer<Pending> locker) {
-        lockTables = locker;
-    }
-
     private void queue(Pending check) {
-        lockUnlessDeferred(check);
         queuedBytes += bytesOf(check);
         StatementMemory.need(queuedBytes);
         add(check);
-    }
-
-    private void lockUnlessDeferred(Pending check) {
-        if (deferred == null || !deferred.isDeferred(check)) {
-            lockTables.accept(check);
-        }
     }
 
     /// Queues a check whose memory is counted already.
@@ -470,10 +456,6 @@ public final class ConstraintChecks {
         TriggerQueue.Round events = triggers == null ? null : triggers.nextRound();
         if (events == null && roundStart == queue.size()) {
             return null;
-        }
-        if (deferred != null && !deferred.hasDefaultModes()) {
-            // A function may have run SET CONSTRAINTS since they were queued.
-            queue.subList(roundStart, queue.size()).forEach(each -> lockUnlessDeferred(each.check));
         }
         EventRound round = new EventRound(queue.subList(roundStart, queue.size()), events);
         roundStart = queue.size();

@@ -75,8 +75,9 @@ final class ConstraintChecker {
         this.frame = frame;
     }
 
-    /// Announces a check. Checks are reached in the order of these calls.
+    /// Announces a check and locks its tables. Checks are reached in the order of these calls.
     void expect(Pending check) {
+        frame.context().onDemandLocks().lock(check);
         switch (check) {
             case Referring each -> upcoming.add(each);
             case Gone each -> gone.add(each);
@@ -171,6 +172,7 @@ final class ConstraintChecker {
         passed.addAll(referring);
         passed.addAll(distinct);
         frame.context().transaction().endStatement();
+        referring.forEach(frame.context().onDemandLocks()::lock);
         lookUp(referring, hasTriggers ? passed::remove : this::refuse);
         Exclusions.check(distinct, frame);
         return passed;

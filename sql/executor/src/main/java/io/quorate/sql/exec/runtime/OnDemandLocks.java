@@ -19,6 +19,6 @@ public interface OnDemandLocks {
     /// Before a row is written to an on-demand member.
     void lock(PlanNode.Members members, int number);
 
-    /// Before a check or action is queued, or a deferred one runs. That of a foreign key locks the key's other table.
+    /// Before a check or action runs. That of a foreign key locks the key's other table.
     void lock(ConstraintChecks.Pending check);
 }

@@ -46,7 +46,6 @@ public final class Run {
         this.evaluators = evaluators;
         this.operators = operators;
         this.checks = checks;
-        checks.lockTablesWith(context.onDemandLocks()::lock);
         this.several = several;
     }
 
