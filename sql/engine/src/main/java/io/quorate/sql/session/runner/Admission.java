@@ -72,9 +72,13 @@ final class Admission {
     Admitted admit(RowStatement statement, TransactionSource source, boolean isFirstRun) {
         int mark = locks.mark();
         for (boolean isFirstTry = isFirstRun; ; isFirstTry = false) {
+            long waits = locks.waits();
             Schema schema = lockTables(statement);
             CompiledPlan plan = statement.planFor(schema);
             InternalTransaction transaction = source.open(schema, plan);
+            if (locks.waits() != waits && statement.canRestart() && !transaction.isOptimistic()) {
+                releaseReferenced(plan.locks(), mark);
+            }
             if (isFirstTry && needsNoFreshSnapshot(statement, plan, transaction)) {
                 locks.fence();
                 transaction.acceptRecentSnapshot(statement.allowsRecentSnapshot());
@@ -148,6 +152,20 @@ final class Admission {
         if (plan.physical().root() instanceof PlanNode.Insert insert && insert.conflict() == null) {
             plan.locks().ofForeignKeys().forEach(this::lockIfContended);
         }
+    }
+
+    /// Releases the locks of [#awaitReferenced] until the checks run. The statement may first wait for a key whose holder
+    /// goes on to alter one of those tables.
+    private void releaseReferenced(PlanLocks wanted, int mark) {
+        locks.releaseSince(
+                mark,
+                (table, mode) -> {
+                    Lock lock = new Lock(table, mode);
+                    return wanted.ofForeignKeys().contains(lock)
+                            && !wanted.named().contains(lock)
+                            && !wanted.implied().contains(lock)
+                            && mode == TableLockMode.ROW_SHARE;
+                });
     }
 
     private void lockIfContended(Lock lock) {
