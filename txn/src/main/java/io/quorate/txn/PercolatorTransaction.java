@@ -589,6 +589,9 @@ final class PercolatorTransaction implements InternalTransaction {
         // A leaf's failed statement runs again in its root.
         if (!lifetime.hasEnded() && !locks.table().isBorrowed()) {
             locks.verify();
+            if (isOptimistic() && !hasWrites()) {
+                locks.verifyNoted();
+            }
         }
     }
 

@@ -453,6 +453,28 @@ final class TransactionLocks {
         }
     }
 
+    /// Checks the noted locks as a prewrite would: takes them at their timestamps, and releases them.
+    void verifyNoted() {
+        Map<HeldLock, List<ByteSlice>> groups = new LinkedHashMap<>();
+        for (ByteSlice key : noted.keys()) {
+            groups.computeIfAbsent(
+                            Check.present(noted.get(key), "the key is noted"),
+                            _ -> new ArrayList<>())
+                    .add(key);
+        }
+        Mark before = mark();
+        try {
+            groups.forEach((lock, keys) ->
+                    send(keys, lock, null, OnNewer.FAIL, WaitPolicy.NOWAIT, false, null));
+        } catch (QuorateException error) {
+            throw error.code() == ErrorCode.LOCK_NOT_AVAILABLE
+                    ? Conflicts.rolledBack("another transaction holds a row that it locked", false)
+                    : error;
+        } finally {
+            releaseSince(before);
+        }
+    }
+
     Mark mark() {
         return new Mark(table.mark(), noted.mark(), buffer.lockBytes());
     }

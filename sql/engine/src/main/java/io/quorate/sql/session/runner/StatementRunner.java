@@ -30,6 +30,7 @@ import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.sql.session.transaction.VisibleSchema;
+import io.quorate.txn.api.LockMode;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.InternalTransaction.InternalView;
 import java.util.List;
@@ -261,7 +262,18 @@ public final class StatementRunner {
                     } catch (QuorateException error) {
                         throw unlessLockLost(error);
                     }
+                    checkOptimisticLocks();
                 });
+    }
+
+    /// In optimistic mode the prewrites check the row locks, but a transaction without writes sends none.
+    private void checkOptimisticLocks() {
+        InternalTransaction open = transactions.active().current();
+        if (open != null
+                && !open.hasWrites()
+                && transactions.active().lockMode() == LockMode.OPTIMISTIC) {
+            open.checkLocks();
+        }
     }
 
     /// Runs the deferred checks and triggers that are due, unless they have been dropped.
@@ -329,7 +341,8 @@ public final class StatementRunner {
         InternalTransaction open = transactions.active().current();
         if (error.sqlState().startsWith("23")
                 && transactions.savepoints().count() == 0
-                && open != null) {
+                && open != null
+                && !open.isOptimistic()) {
             try {
                 open.checkLocks();
             } catch (QuorateException lost) {

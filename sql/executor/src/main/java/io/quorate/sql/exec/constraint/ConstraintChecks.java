@@ -153,7 +153,6 @@ public final class ConstraintChecks {
 
     private long queuedBytes;
 
-
     /// Null if the statement defers nothing, and no statement writes inside it.
     private final @Nullable DeferredChecks deferred;
 
