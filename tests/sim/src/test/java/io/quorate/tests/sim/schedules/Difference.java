@@ -3,6 +3,7 @@ package io.quorate.tests.sim.schedules;
 import io.quorate.tests.sim.schedules.History.Event;
 import io.quorate.tests.sim.schedules.Schedule.Kind;
 import io.quorate.tests.sim.schedules.Schedule.Settings;
+import java.util.List;
 import java.util.function.Predicate;
 
 /// The stated differences from PostgreSQL. None accepts a history: each replaces the statements that it covers, and
@@ -136,6 +137,12 @@ enum Difference {
                             Difference::forcedFailure)
                     .replace(
                             violates.and(event ->
+                                    !event.waited()
+                                            && history.transactionOf(event).size() == 1
+                                            && failsAlone(history, event, oracle)),
+                            Difference::forcedFailure)
+                    .replace(
+                            violates.and(event ->
                                     !event.waited() && history.transactionOf(event).size() == 1),
                             event ->
                                     event.during(
@@ -169,6 +176,68 @@ enum Difference {
                             event.during(
                                     event.start(), history.transactionOf(event).getLast().end()));
         }
+    },
+
+    /// A locking cursor returns a row whose primary key has changed after the other rows, as if it had been declared later.
+    MOVED_CURSOR_ROW {
+        @Override
+        History remove(History history, Oracle oracle) {
+            return history.replace(
+                    event ->
+                            event.step().sql().startsWith("DECLARE")
+                                    && history.concurrentWith(event)
+                                            .anyMatch(other ->
+                                                    other.step().sql().contains(" SET id = ")
+                                                            && history.commits(other)),
+                    event -> {
+                        List<Event> own = history.transactionOf(event);
+                        return event.during(event.start(), own.get(own.indexOf(event) + 1).end());
+                    });
+        }
+    },
+
+    /// A write does not wait for a schema change of a table that it only reads, and sees the old rows.
+    SOURCE_BESIDE_DDL {
+        @Override
+        History remove(History history, Oracle oracle) {
+            return history.replace(
+                    event ->
+                            event.step().kind() == Kind.DDL
+                                    && history.concurrentWith(event)
+                                            .anyMatch(Difference::writesFromSource),
+                    Difference::asRowChange);
+        }
+    },
+
+    /// A deferred trigger runs the newest body of its function. PostgreSQL notices a new body only with its next table lock.
+    REPLACED_FUNCTION {
+        @Override
+        History remove(History history, Oracle oracle) {
+            return history.replace(
+                    event ->
+                            event.step().sql().equals("COMMIT")
+                                    && history.commits(event)
+                                    && history.concurrentWith(event)
+                                            .anyMatch(other ->
+                                                    other.step().sql().contains("RETURNS trigger")),
+                    event -> event.replacedBy("LOCK log IN ACCESS SHARE MODE; COMMIT", ""));
+        }
+    },
+
+    /// In optimistic mode, a locking query outside a block does not wait: its locks would end with it.
+    OPTIMISTIC_QUERY {
+        @Override
+        History remove(History history, Oracle oracle) {
+            return history.replace(
+                    event ->
+                            history.settings(event).isOptimistic()
+                                    && history.transactionOf(event).size() == 1
+                                    && event.step().sql().startsWith("SELECT"),
+                    event ->
+                            event.replacedBy(
+                                    event.step().sql().replaceFirst(" FOR [A-Z ]+$", ""),
+                                    event.answer()));
+        }
     };
 
     /// The history without this difference; an equal one if it does not apply.
@@ -180,6 +249,47 @@ enum Difference {
 
     private static boolean meetsDdl(History history, Event event) {
         return history.concurrentWith(event).anyMatch(other -> other.step().kind() == Kind.DDL);
+    }
+
+    /// Whether PostgreSQL gives the same error after only those transactions that had ended.
+    private static boolean failsAlone(History history, Event event, Oracle oracle) {
+        History ended =
+                history.without(other ->
+                        !other.equals(event)
+                                && !History.precedes(history.transactionOf(other), List.of(event)));
+        return oracle.run(
+                        new Schedule(
+                                history.sessions(),
+                                ended.events().stream().map(Event::step).toList()))
+                .has(theirs ->
+                        theirs.step().equals(event.step())
+                                && theirs.answer().equals(event.answer()));
+    }
+
+    /// Whether it is a write with a subquery, a function call or a join.
+    private static boolean writesFromSource(Event event) {
+        return event.step().kind() == Kind.WRITE
+                && event.step().sql().matches(".+(SELECT | f\\(| SET .* FROM ).*");
+    }
+
+    /// Replaces DDL that changes rows by DML without triggers, under a lock that admits only readers.
+    private static Event asRowChange(Event event) {
+        String form =
+                "DO 'BEGIN LOCK $1 IN EXCLUSIVE MODE;SET LOCAL session_replication_role = replica;%s;SET LOCAL session_replication_role = origin;END'";
+        String sql =
+                event.step()
+                        .sql()
+                        .replaceFirst(
+                                "^TRUNCATE (\\w+) CASCADE",
+                                form.formatted(
+                                        "DELETE FROM $1;DELETE FROM t USING pg_constraint WHERE confrelid = ''$1''::regclass"))
+                        .replaceFirst(
+                                "^ALTER TABLE (\\w+) DETACH PARTITION (\\w+)",
+                                form.formatted("DELETE FROM $2"))
+                        .replaceFirst(
+                                "^ALTER TABLE (\\w+) ALTER n TYPE int USING (.+)",
+                                form.formatted("UPDATE $1 SET n = $2"));
+        return sql.equals(event.step().sql()) ? event : event.replacedBy(sql, event.answer());
     }
 
     private static Event forcedFailure(Event event) {

@@ -349,9 +349,12 @@ final class Features {
         String table = g.anyTable();
         String first = function(g, table);
         g.define(first);
+        String second = first;
         if (g.chance(0.3)) {
-            g.change(function(g, table), first);
+            second = function(g, table);
+            g.change(second, first);
         }
+        g.isFunctionReadOnly = !(first + second).matches(".*(INSERT|UPDATE|SHARE).*");
         g.rule("where", "{calling}", "{calling}");
         // CASE fixes the rows for which the function is called, whatever the plan.
         g.rule(
@@ -452,8 +455,11 @@ final class Features {
                 alter + " DROP CONSTRAINT IF EXISTS small");
         // A unique index of a partitioned table must have the partition key.
         String columns = g.partitioned.isEmpty() ? "(n)" : "(n, id)";
+        String index = "INDEX added ON {table} " + columns;
+        // Doubling 100 and 200 passes through a duplicate if the rows are visited in that order.
+        String predicate = g.partitioned.isEmpty() ? " WHERE n <> 200" : "";
         g.change(
-                "CREATE " + g.oneOf("", "UNIQUE ") + "INDEX added ON {table} " + columns,
+                "CREATE " + g.oneOf(index, "UNIQUE " + index + predicate),
                 "DROP INDEX IF EXISTS added");
         if (g.alternatives("relation").contains("v")) {
             // A column that a view uses cannot change its type.

@@ -21,6 +21,10 @@ final class Grammar {
     final Schema schema =
             new Schema(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     final List<Change> changes = new ArrayList<>();
+
+    /// Whether every body of the function `f` only reads, so that a call by itself is a query.
+    boolean isFunctionReadOnly;
+
     private final Map<String, List<String>> rules = new HashMap<>();
     private final SplittableRandom random;
 

@@ -64,7 +64,7 @@ final class Runner {
         require(
                 observer,
                 "ROLLBACK; DROP SCHEMA IF EXISTS script CASCADE; BEGIN; CREATE SCHEMA script");
-        schema.definitions().forEach(sql -> require(observer, sql));
+        schema.definitions().forEach(sql -> require(observer, adapted(sql)));
         require(observer, "COMMIT");
         if (isQuorate) {
             schema.placement().forEach(sql -> require(observer, sql));
@@ -84,7 +84,7 @@ final class Runner {
             if (next.isPresent()) {
                 Step step = next.get();
                 remaining.remove(step);
-                sessions.get(step.session()).send(step.sql());
+                sessions.get(step.session()).send(adapted(step.sql()));
                 events.add(new Event(step, events.size(), events.size(), new TreeSet<>(), ""));
                 running.put(step.session(), events.getLast());
             }
@@ -103,6 +103,14 @@ final class Runner {
         return history;
     }
 
+    /// Keeps PostgreSQL from trying to inline a volatile SQL function. The attempt fails, but locks the tables of the body
+    /// even if no call follows.
+    private String adapted(String sql) {
+        return isQuorate
+                ? sql
+                : sql.replace("int LANGUAGE sql AS", "int SECURITY DEFINER LANGUAGE sql AS");
+    }
+
     /// Quorate's answer to a check of all indexes and constraints.
     String checkTables() {
         return observer.ask(schema.checkSql());
@@ -111,7 +119,7 @@ final class Runner {
     private void reset(List<Settings> wanted) {
         String undoSql =
                 undo.stream()
-                        .map(sql -> schema.clearSql() + "; " + sql)
+                        .map(sql -> schema.clearSql() + "; " + adapted(sql))
                         .collect(Collectors.joining("; "));
         if (undo.size() == 1) {
             require(observer, undoSql);

@@ -144,7 +144,15 @@ final class Schedules {
 
     private void add(Kind kind, String template, String undo) {
         for (String sql : expand(template).split("; ", -1)) {
-            steps.add(new Step(steps.size(), session, transaction, kind, sql, undo));
+            boolean isQuery = grammar.isFunctionReadOnly && sql.startsWith("SELECT f(");
+            steps.add(
+                    new Step(
+                            steps.size(),
+                            session,
+                            transaction,
+                            isQuery ? Kind.QUERY : kind,
+                            sql,
+                            undo));
         }
     }
 
