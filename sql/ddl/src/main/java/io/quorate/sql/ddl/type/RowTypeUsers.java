@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.type;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
@@ -10,6 +11,7 @@ import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.schema.CompositeBounds;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.type.SqlType;
@@ -31,10 +33,11 @@ public final class RowTypeUsers {
                 after.objects().views().changesSince(before.objects().views())) {
             ViewDescriptor old = change.before();
             ViewDescriptor now = change.after();
-            if (old != null
-                    && now != null
-                    && !old.rowType().type().equals(now.rowType().type())
-                    && isEmbedded(old, after)) {
+            if (old == null || now == null || old.rowType().type().equals(now.rowType().type())) {
+                continue;
+            }
+            protectBounds(old, old.rowType().type(), now.rowType().type(), session);
+            if (isEmbedded(old, after)) {
                 follow(old.asTable(), now.asTable(), session);
             }
         }
@@ -45,14 +48,31 @@ public final class RowTypeUsers {
             if (old == null
                     || (now != null
                             && old.rowType().type().equals(now.rowType().type())
-                            && !changesOrder(old, now, session.changes().known()))
-                    || !isEmbedded(old, after)) {
+                            && !changesOrder(old, now, session.changes().known()))) {
+                continue;
+            }
+            if (now != null) {
+                protectBounds(old, old.rowType().type(), now.rowType().type(), session);
+            }
+            if (!isEmbedded(old, after)) {
                 continue;
             }
             if (now == null) {
                 throw DdlErrors.unsupported("attaching a table whose row type is in use", 0);
             }
             follow(old, now, session);
+        }
+    }
+
+    /// A partition key can have the row type through a column, a cast or a function's result.
+    private static void protectBounds(
+            CatalogObject relation, SqlType old, SqlType now, DdlSession session) {
+        Schema schema = session.changes().known();
+        if (isEmbedded(relation, schema)
+                || !schema.referrersOf(relation, RoutineDescriptor.class).isEmpty()
+                || schema.referrersOf(relation, TableDescriptor.class).stream()
+                        .anyMatch(table -> !table.inheritance().keys().isEmpty())) {
+            CompositeBounds.requireSameMeaning(old, now, session);
         }
     }
 
