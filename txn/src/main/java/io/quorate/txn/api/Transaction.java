@@ -162,7 +162,7 @@ public interface Transaction {
 
     /// Locks keys for this transaction and returns their values as of the lock, by position; null
     /// where there is none, and `skipped` where SKIP_LOCKED passed a key over. In OPTIMISTIC mode the
-    /// keys are only noted, checked at commit, and their values are those of the snapshot. A version
+    /// keys are only noted, checked by a commit that writes, and their values are those of the snapshot. A version
     /// newer than the snapshot ends in NEWER_ROW (READ COMMITTED) or SERIALIZATION_FAILURE.
     ///
     /// Only locks and commits in a conflicting mode count. With KEY_SHARE a value tells no more than that the row exists.
