@@ -34,6 +34,9 @@ public final class LockWait implements AutoCloseable {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
+    /// The longest round trip that a deadlock's victim waits for. Slow disks can make the slack far longer.
+    private static final long ROUND_TRIP_NANOS_MAX = 1_500 * NANOS_PER_MILLI;
+
     private final Env env;
     private final DetectorNode detector;
     private final Timestamp waiter;
@@ -105,6 +108,7 @@ public final class LockWait implements AutoCloseable {
                     detector.waits(waiter, yields, lock.holders(), EDGE_MILLIS + 2 * slackMillis);
             if (!circle.isEmpty()) {
                 registered = false;
+                awaitSurvivor();
                 throw deadlock(circle);
             }
         }
@@ -116,6 +120,15 @@ public final class LockWait implements AutoCloseable {
         return timeoutMillis == 0
                 ? sliceMillis
                 : Math.max(1, Math.min(sliceMillis, timeoutMillis - waitedMillis));
+    }
+
+    /// Keeps the victim's locks until a distant survivor is back in their queue. It has left the queue to report the wait that
+    /// closed the cycle, so the victim's retry would get the locks first, and repeat the deadlock for ever.
+    private void awaitSurvivor() {
+        long pauseNanos = Math.min(Slack.nanos(env), ROUND_TRIP_NANOS_MAX);
+        if (pauseNanos > 0) {
+            Cancellation.sleep(env, pauseNanos);
+        }
     }
 
     @Override

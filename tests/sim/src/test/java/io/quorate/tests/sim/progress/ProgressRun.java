@@ -30,8 +30,8 @@ final class ProgressRun implements AutoCloseable {
 
     final SimWorld world;
     private final SimRandom random;
-    private final Engines engines = new Engines(new GarbageConfig(5_000, 10_000_000_000L));
-    private final Cluster cluster;
+    final Engines engines = new Engines(new GarbageConfig(5_000, 10_000_000_000L));
+    final Cluster cluster;
     private final List<Transaction> history = new ArrayList<>();
     private final List<ListClient> clients = new ArrayList<>();
     private int clientsStarted;
