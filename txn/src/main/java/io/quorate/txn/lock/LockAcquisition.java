@@ -201,7 +201,9 @@ final class LockAcquisition {
                                 primary,
                                 request.start(),
                                 part.forUpdate(),
-                                KeepAlive.firstTtlMillis(calls.env(), request.age()),
+                                // The lock may be granted at the end of the wait.
+                                KeepAlive.firstTtlMillis(calls.env(), request.age())
+                                        + part.waitMillis(),
                                 part.waitMillis(),
                                 request.refusesRows(),
                                 part.aim() == Aim.NEWEST,

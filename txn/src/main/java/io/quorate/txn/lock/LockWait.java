@@ -101,7 +101,10 @@ public final class LockWait implements AutoCloseable {
             throw notAvailable(lock, "lock_timeout (" + timeoutMillis + " ms) passed");
         }
         // A waiter is out of the queue between slices, so a slice has to outlast a slow commit.
-        long slackMillis = 2 * Slack.millis(env);
+        // Later ones also
+        // outlast the next holder's lock, or newcomers could overtake the waiter each time.
+        long slack = Slack.millis(env);
+        long slackMillis = Math.clamp(2 * waitedMillis, 2 * slack, 4 * slack);
         if (isEager || !isFirst) {
             registered = true;
             List<Timestamp> circle =
