@@ -32,6 +32,7 @@ final class TimedCluster implements AutoCloseable {
     TimedCluster(long seed, Consumer<TimedCluster> beforeBootstrap) {
         world = new SimWorld(seed);
         cluster = new Cluster(world, engines::start);
+        cluster.collectNoGarbage(); // The engines start their own collector.
         cluster.tickEvery(100);
         cluster.logInSegmentsOf(64 << 20);
         beforeBootstrap.accept(this);
