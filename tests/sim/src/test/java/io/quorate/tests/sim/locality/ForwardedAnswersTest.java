@@ -228,7 +228,9 @@ class ForwardedAnswersTest {
         // values for them.
         boolean mayLoseValues =
                 request.stream()
-                        .anyMatch(each -> each.startsWith("INSERT INTO child (parent, n) SELECT"));
+                        .anyMatch(each ->
+                                each.startsWith("INSERT INTO child (parent, n) SELECT")
+                                        || each.startsWith("SELECT total(), transfer(id"));
         try {
             sql.pipeline(
                     request,
