@@ -1,0 +1,62 @@
+package io.quorate.txn.protocol;
+
+import static io.quorate.txn.protocol.ProtocolWorld.MILLI;
+import static io.quorate.txn.protocol.ProtocolWorld.SNAPSHOT;
+import static io.quorate.txn.protocol.ProtocolWorld.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.env.Promise;
+import io.quorate.common.metrics.Slowness;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.protocol.ProtocolWorld.Gateway;
+import io.quorate.txn.protocol.ProtocolWorld.Session;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/// A row lock goes to the first waiter in a slow cluster too. Times are simulated.
+class SlowHandOverTest {
+    /// So long that a wait of four times the slack outlasts a lock's first TTL.
+    private static final long SLACK_MILLIS = 4_000;
+
+    @AutoClose private final ProtocolWorld world = new ProtocolWorld(1);
+
+    @Test
+    void aLongWaitEndsInTurnWithALiveLock() {
+        Gateway slow = world.gateway();
+        slow.env.metrics().setSlowness(new Slowness(SLACK_MILLIS * MILLI, Set.of()));
+        world.run(() -> {
+            Session holder = world.observer.begin(SNAPSHOT, lock(WaitPolicy.WAIT));
+            Session waiter = slow.begin(SNAPSHOT, _ -> {});
+            Session later = world.observer.begin(SNAPSHOT, _ -> {});
+            Promise<Object> granted = waiter.start(lock(WaitPolicy.WAIT));
+            world.sleep(SLACK_MILLIS);
+
+            // The first wait is under way. After the second, the waiter stays out of the queue.
+            Promise<Boolean> secondWait = new Promise<>();
+            slow.tap = beforeLock(() -> secondWait.complete(true));
+            secondWait.await();
+            slow.tap = beforeLock(() -> new Promise<Boolean>().await());
+            world.sleep(4 * SLACK_MILLIS);
+            assertThat(holder.commits()).isTrue();
+            world.sleep(100);
+
+            assertThat(granted.peek()).as("the waiter has the lock").isEqualTo("ok");
+            assertThat(later.run(lock(WaitPolicy.NOWAIT)))
+                    .as("the lock has not expired")
+                    .isEqualTo("55P03");
+        });
+    }
+
+    private static Consumer<Transaction> lock(WaitPolicy policy) {
+        return transaction -> transaction.lock(List.of(key("a0")), policy);
+    }
+
+    private static Tap beforeLock(Runnable action) {
+        return Tap.before(RegionRequest.PessimisticLock.class::isInstance, action);
+    }
+}
