@@ -165,12 +165,12 @@ public final class SchemaLeases {
     /// move time further ahead too.
     private long trustedUntil(Timestamp until, long askedNanos) {
         long trustedNanos = TRUSTED_NANOS;
-        long slackNanos = Slack.nanos(env);
-        if (slackNanos > 0) {
+        long jumpNanos = Slack.oracleWindowMillis(env) * 1_000_000;
+        if (jumpNanos > 0) {
             long spentNanos = env.clock().nanos() - askedNanos;
             long leftNanos = (until.millis() - oracle.next().millis()) * 1_000_000;
             trustedNanos =
-                    Math.max(trustedNanos, spentNanos + leftNanos - TRUSTED_NANOS - slackNanos);
+                    Math.max(trustedNanos, spentNanos + leftNanos - TRUSTED_NANOS - jumpNanos);
         }
         return askedNanos + trustedNanos;
     }

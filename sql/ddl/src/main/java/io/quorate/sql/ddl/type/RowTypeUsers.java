@@ -4,17 +4,22 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor.Use;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.CompositeBounds;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
+import io.quorate.sql.ddl.schema.Widening;
 import io.quorate.sql.type.SqlType;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps the columns, attributes and domains whose type is a relation's row type in step with that relation.
 public final class RowTypeUsers {
@@ -53,6 +58,7 @@ public final class RowTypeUsers {
             }
             if (now != null) {
                 protectBounds(old, old.rowType().type(), now.rowType().type(), session);
+                protectComputedValues(old, now, session);
             }
             if (!isEmbedded(old, after)) {
                 continue;
@@ -74,6 +80,43 @@ public final class RowTypeUsers {
                         .anyMatch(table -> !table.inheritance().keys().isEmpty())) {
             CompositeBounds.requireSameMeaning(old, now, session);
         }
+    }
+
+    /// Throws 0A000 if a column's new type or collation could change what another table has computed with a cast to the row type.
+    private static void protectComputedValues(
+            TableDescriptor old, TableDescriptor now, DdlSession session) {
+        Schema schema = session.changes().known();
+        if (now.visibleColumns().stream().allMatch(column -> keepsValues(old, column))
+                && !changesOrder(old, now, schema)) {
+            return;
+        }
+        Use rowType = new Use(old.oid(), 0);
+        for (TableDescriptor user : schema.referrersOf(old, TableDescriptor.class)) {
+            Stream<@Nullable String> expressions =
+                    Stream.<@Nullable String>concat(
+                            user.inheritance().keys().stream(),
+                            user.columns().stream()
+                                    .filter(ColumnDescriptor::isGenerated)
+                                    .<@Nullable String>map(ColumnDescriptor::defaultSql));
+            if (user.oid() != old.oid()
+                    && expressions.anyMatch(each -> Uses.of(each, schema).contains(rowType))) {
+                throw new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "cannot alter table \"%s\" because an index, generated column or partition key of \"%s\" uses its row type"
+                                .formatted(old.name(), user.name()));
+            }
+        }
+    }
+
+    private static boolean keepsValues(TableDescriptor old, ColumnDescriptor column) {
+        int position = old.positionOf(column.id());
+        if (position < 0) {
+            return true;
+        }
+        SqlType type = old.columns().get(position).type();
+        return isStoredAlike(type, column.type())
+                || Widening.isOfInteger(type, column.type())
+                || Widening.isOfText(type, column.type());
     }
 
     private static boolean isEmbedded(CatalogObject relation, Schema schema) {
