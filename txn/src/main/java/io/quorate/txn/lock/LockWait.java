@@ -1,5 +1,7 @@
 package io.quorate.txn.lock;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Slack;
@@ -101,8 +103,7 @@ public final class LockWait implements AutoCloseable {
             throw notAvailable(lock, "lock_timeout (" + timeoutMillis + " ms) passed");
         }
         // A waiter is out of the queue between slices, so a slice has to outlast a slow commit.
-        // Later ones also
-        // outlast the next holder's lock, or newcomers could overtake the waiter each time.
+        // Later slices also outlast the next holder's lock, or newcomers could always overtake.
         long slack = Slack.millis(env);
         long slackMillis = Math.clamp(2 * waitedMillis, 2 * slack, 4 * slack);
         if (isEager || !isFirst) {
@@ -129,6 +130,10 @@ public final class LockWait implements AutoCloseable {
     /// closed the cycle, so the victim's retry would get the locks first, and repeat the deadlock for ever.
     private void awaitSurvivor() {
         long pauseNanos = Math.min(Slack.nanos(env), ROUND_TRIP_NANOS_MAX);
+        if (timeoutMillis > 0) {
+            long waitedNanos = env.clock().nanos() - startedNanos;
+            pauseNanos = Math.min(pauseNanos, MILLISECONDS.toNanos(timeoutMillis) - waitedNanos);
+        }
         if (pauseNanos > 0) {
             Cancellation.sleep(env, pauseNanos);
         }

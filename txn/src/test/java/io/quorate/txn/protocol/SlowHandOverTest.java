@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.Promise;
 import io.quorate.common.metrics.Slowness;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
 import io.quorate.txn.protocol.ProtocolWorld.Session;
@@ -49,6 +52,32 @@ class SlowHandOverTest {
             assertThat(later.run(lock(WaitPolicy.NOWAIT)))
                     .as("the lock has not expired")
                     .isEqualTo("55P03");
+        });
+    }
+
+    @Test
+    void aDeadlockVictimWaitsNoLongerThanItsLockTimeout() {
+        long timeoutMillis = 2 * SLACK_MILLIS + 500;
+        TransactionOptions limited =
+                new TransactionOptions(
+                        Isolation.REPEATABLE_READ,
+                        LockMode.PESSIMISTIC,
+                        false,
+                        false,
+                        timeoutMillis);
+        Consumer<Transaction> lockOther = each -> each.lock(List.of(key("m0")), WaitPolicy.WAIT);
+        Gateway slow = world.gateway();
+        slow.env.metrics().setSlowness(new Slowness(SLACK_MILLIS * MILLI, Set.of()));
+        world.run(() -> {
+            Session survivor = slow.begin(SNAPSHOT, lock(WaitPolicy.WAIT));
+            Session victim = slow.begin(limited, lockOther);
+            var _ = survivor.start(lockOther);
+            world.sleep(100);
+
+            Promise<Object> outcome = victim.start(lock(WaitPolicy.WAIT));
+            world.sleep(timeoutMillis + 100);
+
+            assertThat(Session.text(outcome.peek())).isEqualTo("40P01");
         });
     }
 
