@@ -49,9 +49,9 @@ final class LimitRaiser {
     }
 
     /// How much further ahead the limit has to be. A successor's time jumps to the limit, so slow stores that this group does not
-    /// wait for add nothing. The slack allows for three syncs, and a write waits for four when the log begins a segment.
+    /// wait for add nothing.
     long slackMillis() {
-        return fastTerm == replica.term().term() ? 0 : Slack.millis(env) * 4 / 3;
+        return fastTerm == replica.term().term() ? 0 : Slack.oracleWindowMillis(env);
     }
 
     /// Proposes a limit unless a similar one is in flight. The result says whether the next entry to end has raised the limit.

@@ -22,6 +22,12 @@ public final class Slack {
         return nanos(env) / NANOS_PER_MILLI;
     }
 
+    /// The growth of the oracle's window, and so of the jump in time after its failover. The slack allows for three syncs; a fourth
+    /// shortens the pause when the log begins a segment.
+    public static long oracleWindowMillis(Env env) {
+        return millis(env) * 4 / 3;
+    }
+
     /// The timeout plus one to ten times the slack. A timeout that has run out stays so.
     public static long stretch(Env env, long timeoutNanos) {
         long slackNanos = nanos(env);
