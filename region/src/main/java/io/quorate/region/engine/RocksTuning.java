@@ -35,6 +35,11 @@ record RocksTuning(int processors, int openFilesMax) {
     /// The same for locks, which their commit is about to remove.
     private static final int LOCK_REWRITE_DELAY_SECONDS = 60;
 
+    /// Ends a compaction's output file where the keys' first byte changes. A new table lies between the newest versions and the
+    /// history. Files that span that gap would force its ingested files into level 0, and the load would wait for compactions.
+    private static final String FIRST_BYTE_PARTITIONER =
+            "{id=SstPartitionerFixedPrefixFactory;length=1}";
+
     /// With fewer processors, ZSTD would take its CPU time from transactions.
     private static final int ZSTD_PROCESSORS_MIN = 8;
 
@@ -105,6 +110,9 @@ record RocksTuning(int processors, int openFilesMax) {
                     case STATE -> 0;
                 };
         withoutSetter.setProperty("bottommost_file_compaction_delay", String.valueOf(rewriteDelay));
+        if (family == Family.WRITE) {
+            withoutSetter.setProperty("sst_partitioner_factory", FIRST_BYTE_PARTITIONER);
+        }
         if (hasRows && processors >= ZSTD_PROCESSORS_MIN) {
             withoutSetter.setProperty("bottommost_compression", "kZSTD");
             withoutSetter.setProperty("bottommost_compression_opts", "{level=1;enabled=true}");

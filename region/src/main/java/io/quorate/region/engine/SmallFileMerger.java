@@ -1,6 +1,7 @@
 package io.quorate.region.engine;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -16,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Merges small neighbouring files of a level. An ingested file overlaps no other, so RocksDB never has a reason to.
-/// In the end at most three small files lie between two large ones. For one thread, which calls it every few seconds.
+/// In the end at most three small files with the same first byte lie between two large ones.
+/// For one thread, which calls it every few seconds.
 final class SmallFileMerger {
     private static final Logger log = LoggerFactory.getLogger(SmallFileMerger.class);
     private static final int RUN_FILES_MIN = 4;
@@ -112,6 +114,7 @@ final class SmallFileMerger {
         for (SstFileMetaData file : level.files()) {
             boolean isSmall = file.size() < fileBytes / 2 && !file.beingCompacted();
             if (!isSmall
+                    || (!small.isEmpty() && !canShareFile(small.getLast(), file))
                     || bytes + file.size() > threads * outputBytes
                     || small.size() == threads * growth * RUN_FILES_MAX) {
                 runs.add(new Run(level.level(), small, outputBytes));
@@ -124,6 +127,11 @@ final class SmallFileMerger {
             }
         }
         runs.add(new Run(level.level(), small, outputBytes));
+    }
+
+    /// A compaction may end its output where the first byte changes; see [RocksTuning].
+    private static boolean canShareFile(SstFileMetaData first, SstFileMetaData next) {
+        return Arrays.mismatch(first.smallestKey(), next.smallestKey()) != 0;
     }
 
     /// An urgent merge competes with a load, and takes the cheaper compression instead of the level's.

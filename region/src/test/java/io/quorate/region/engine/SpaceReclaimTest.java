@@ -237,7 +237,7 @@ final class SpaceReclaimTest {
     }
 
     private static ByteSlice key(int number) {
-        return ByteSlice.utf8("%06d".formatted(number));
+        return ByteSlice.utf8("t%06d".formatted(number));
     }
 
     private static ByteSlice value(int number) {
