@@ -10,6 +10,7 @@
 # Needs Debian's postgresql-15 (with pgbench), python3, and Maven for the build. Prints a Markdown table: the median of each
 # side, and how many times as fast as PostgreSQL Quorate was. Each single time goes to standard error at once.
 set -euo pipefail
+shopt -s inherit_errexit
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 rows=${ROWS:-1000000}

@@ -15,7 +15,7 @@
 # Quorate is restarted before each workload that has a rate. Its first minute, seconds 10 to 40, is reported beside
 # the warm rate. `three` and `leading` share their processes and warm-up.
 #
-# BASELINE=COMMAND adds a cluster of another build to the rounds of `one`, `three` and `leading`. It is never restarted.
+# BASELINE=COMMAND adds a cluster of another build to the rounds. It is never restarted.
 #
 # WORKLOADS, by default the first seven:
 #   point_select read_only read_write write_only insert    sysbench's oltp_* scripts
@@ -136,7 +136,7 @@ for cluster in "${clusters[@]}"; do
     echo "Serving; Ctrl-C or \`kill $$\` stops the servers." >&2
     while sleep 1; do :; done
   fi
-  if [ -n "${BASELINE:-}" ] && [[ $cluster =~ one|three|leading ]]; then start_baseline "${BASH_REMATCH[0]}"; fi
+  if [ -n "${BASELINE:-}" ]; then start_baseline "$topology"; fi
   if ! measure_cluster; then
     if [ -z "${NODE_PORTS:-}" ]; then tail -n 20 "$q_folder"/q*.log >&2; fi
     status=1

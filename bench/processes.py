@@ -8,13 +8,16 @@ import re
 import signal
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-HARMLESS_PAUSE_SECONDS = 1  # shorter than a leader's lease
-RECOVERY_SECONDS = 3  # after a longer pause, while leases are renewed and standbys reconnect
+HARMLESS_PAUSE_SECONDS = 1
+RECOVERY_SECONDS = 3  # after a longer pause, while timers catch up and standbys reconnect
+STOPPED_SECONDS = 0.3  # a quarter of a leader's lease
+RENEWAL_SECONDS = 0.01
 
 
 class Failure(Exception):
@@ -45,15 +48,36 @@ def family_ticks(pids: set[int]) -> dict[int, int]:
 
 @contextmanager
 def paused(pids: set[int]) -> Iterator[None]:
-    """Suspends the processes and their children, so that their background work waits for their own next round."""
+    """Suspends the processes and their children, so that their background work does not slow the other system."""
     family = set(pids)
     try:
         _signal(pids, signal.SIGSTOP)  # first, so that no child starts later
         family.update(family_ticks(pids))
         _signal(family, signal.SIGSTOP)
-        yield
+        with _renewing_leases({pid for pid in pids if Path(f"/proc/{pid}/comm").read_text() == "java\n"}):
+            yield
     finally:
         _signal(family, signal.SIGCONT)
+
+
+@contextmanager
+def _renewing_leases(nodes: set[int]) -> Iterator[None]:
+    """Runs paused Quorate nodes in short bursts. An unbroken pause causes elections, and the next round would measure cold leaders."""
+    ended = threading.Event()
+
+    def renew() -> None:
+        while not ended.wait(STOPPED_SECONDS):
+            _signal(nodes, signal.SIGCONT)
+            time.sleep(RENEWAL_SECONDS)
+            _signal(nodes, signal.SIGSTOP)
+
+    thread = threading.Thread(target=renew)
+    thread.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        thread.join()
 
 
 @contextmanager
@@ -73,7 +97,8 @@ def _signal(pids: set[int], number: signal.Signals) -> None:
 
 
 if __name__ == "__main__":
-    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the servers are resumed
+    for ending in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(ending, signal.default_int_handler)  # so that the servers are resumed
     try:
         with resting(map(int, sys.argv[1:])):
             print("paused", flush=True)

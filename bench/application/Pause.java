@@ -28,6 +28,8 @@ final class Pause implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        process.onExit().join();
+        if (process.onExit().join().exitValue() != 0) {
+            throw new IllegalStateException("the pause failed; the servers may need SIGCONT");
+        }
     }
 }

@@ -99,6 +99,7 @@ def rounds(workload: str, names: list[str], is_fresh: bool, quorate: System,
         for n in range(count):
             for system in (*others, quorate):
                 with alone(system):
+                    time.sleep(RECOVERY_SECONDS)
                     figures = scenario(arranged(first, system), n)
                 yield first, system, figures
         return
@@ -178,7 +179,8 @@ STEPS: dict[str, Callable[..., None]] = {
 }
 
 if __name__ == "__main__":
-    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that paused servers are resumed
+    for ending in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(ending, signal.default_int_handler)  # so that paused servers are resumed
     try:
         STEPS[sys.argv[1]](*sys.argv[2:])
     except Failure as failure:
