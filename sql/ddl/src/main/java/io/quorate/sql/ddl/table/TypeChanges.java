@@ -23,7 +23,6 @@ import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
-import io.quorate.sql.ddl.schema.Widening;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction.AlterType;
 import io.quorate.sql.parse.ast.Expression;
@@ -299,13 +298,30 @@ final class TypeChanges {
             }
             boolean same =
                     old.type().equals(column.type())
-                            || Widening.isOfText(old.type(), column.type())
-                            || (!isIndexed && Widening.isOfInteger(old.type(), column.type()));
+                            || isWiderText(old.type(), column.type())
+                            || (!isIndexed && isWiderInteger(old.type(), column.type()));
             if (!same || (column.domain() != 0 && column.domain() != old.domain())) {
                 return false;
             }
         }
         return true;
+    }
+
+    private static boolean isWiderInteger(SqlType from, SqlType to) {
+        return switch (from.kind()) {
+            case INT2 -> to.kind() == TypeKind.INT4 || to.kind() == TypeKind.INT8;
+            case INT4 -> to.kind() == TypeKind.INT8;
+            default -> false;
+        };
+    }
+
+    private static boolean isWiderText(SqlType from, SqlType to) {
+        boolean isString = from.kind() == TypeKind.VARCHAR || from.kind() == TypeKind.TEXT;
+        return isString
+                && (to.kind() == TypeKind.TEXT
+                        || (to.kind() == TypeKind.VARCHAR
+                                && (to.typmod() == -1
+                                        || (from.typmod() != -1 && from.typmod() <= to.typmod()))));
     }
 
     /// New values must still refer to something, and be there for those that refer to them.

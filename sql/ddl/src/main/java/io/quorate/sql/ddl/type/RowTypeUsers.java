@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.type;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor.Use;
 import io.quorate.sql.catalog.Schema;
@@ -12,13 +13,17 @@ import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.CompositeBounds;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
-import io.quorate.sql.ddl.schema.Widening;
 import io.quorate.sql.type.SqlType;
-import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the columns, attributes and domains whose type is a relation's row type in step with that relation.
@@ -82,24 +87,20 @@ public final class RowTypeUsers {
         }
     }
 
-    /// Throws 0A000 if a column's new type or collation could change what another table has computed with a cast to the row type.
+    /// Throws 0A000 if a column's new type or collation could change what a table has computed with a cast to the row type.
     private static void protectComputedValues(
             TableDescriptor old, TableDescriptor now, DdlSession session) {
         Schema schema = session.changes().known();
-        if (now.visibleColumns().stream().allMatch(column -> keepsValues(old, column))
-                && !changesOrder(old, now, schema)) {
+        if (!changesType(old, now) && !changesOrder(old, now, schema)) {
             return;
         }
-        Use rowType = new Use(old.oid(), 0);
-        for (TableDescriptor user : schema.referrersOf(old, TableDescriptor.class)) {
-            Stream<@Nullable String> expressions =
-                    Stream.<@Nullable String>concat(
-                            user.inheritance().keys().stream(),
-                            user.columns().stream()
-                                    .filter(ColumnDescriptor::isGenerated)
-                                    .<@Nullable String>map(ColumnDescriptor::defaultSql));
-            if (user.oid() != old.oid()
-                    && expressions.anyMatch(each -> Uses.of(each, schema).contains(rowType))) {
+        List<TableDescriptor> users = new ArrayList<>(List.of(now));
+        users.addAll(schema.referrersOf(old, TableDescriptor.class));
+        for (TableDescriptor user : users) {
+            if (user.inheritance().keys().stream().anyMatch(key -> usesRowType(key, old, schema))
+                    || user.columns().stream()
+                            .filter(ColumnDescriptor::isGenerated)
+                            .anyMatch(column -> usesRowType(column.defaultSql(), old, schema))) {
                 throw new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
                         "cannot alter table \"%s\" because an index, generated column or partition key of \"%s\" uses its row type"
@@ -108,15 +109,28 @@ public final class RowTypeUsers {
         }
     }
 
-    private static boolean keepsValues(TableDescriptor old, ColumnDescriptor column) {
-        int position = old.positionOf(column.id());
-        if (position < 0) {
-            return true;
+    /// Whether a stored expression names a table's row type. A `regclass` constant has the same oid, and does not count.
+    private static boolean usesRowType(
+            @Nullable String expression, TableDescriptor table, Schema schema) {
+        Set<Reference.Target> targets = new LinkedHashSet<>();
+        for (Reference.Target target : References.targetsOf(expression)) {
+            if (target instanceof Reference.Sql sql) {
+                targets.addAll(References.parse(sql));
+            }
         }
-        SqlType type = old.columns().get(position).type();
-        return isStoredAlike(type, column.type())
-                || Widening.isOfInteger(type, column.type())
-                || Widening.isOfText(type, column.type());
+        targets.remove(new Reference.Id(CommentTarget.RELATION, table.oid(), 0));
+        return Uses.of(targets, schema).contains(new Use(table.oid(), 0));
+    }
+
+    private static boolean changesType(TableDescriptor old, TableDescriptor now) {
+        for (ColumnDescriptor column : now.visibleColumns()) {
+            int position = old.positionOf(column.id());
+            if (position >= 0
+                    && !isStoredAlike(old.columns().get(position).type(), column.type())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isEmbedded(CatalogObject relation, Schema schema) {
@@ -125,16 +139,7 @@ public final class RowTypeUsers {
     }
 
     private static void follow(TableDescriptor old, TableDescriptor now, DdlSession session) {
-
-        for (ColumnDescriptor column : now.visibleColumns()) {
-
-            int position = old.positionOf(column.id());
-            if (position >= 0
-                    && !isStoredAlike(old.columns().get(position).type(), column.type())) {
-                EmbeddedTypes.refuseStored(old.rowType(), session);
-            }
-        }
-        if (changesOrder(old, now, session.changes().known())) {
+        if (changesType(old, now) || changesOrder(old, now, session.changes().known())) {
             EmbeddedTypes.refuseStored(old.rowType(), session);
         }
         if (EmbeddedTypes.in(now.rowType()).contains(now.oid())) {
