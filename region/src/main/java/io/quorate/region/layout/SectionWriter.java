@@ -133,7 +133,21 @@ final class SectionWriter {
                     versionKey,
                     WriteRecord.refersToValue(record) ? inlined(key, record) : record);
         } else {
+            if (frontier.isStarted() && WriteRecord.isDeletion(record)) {
+                copyDeletedEntry(key, VersionKey.timestamp(versionKey));
+            }
             batch.put(Family.WRITE, versionKey, record);
+        }
+    }
+
+    /// Copies an unconverted key's entry to the history if its value is in DEFAULT. An ingested file may replace the entry of a
+    /// deleted row, and garbage collection finds a value only through its record.
+    private void copyDeletedEntry(ByteSlice key, Timestamp deletion) {
+        ByteSlice entry = entry(NewestSection.key(key));
+        if (entry != null
+                && NewestSection.commit(entry).isBefore(deletion)
+                && WriteRecord.refersToValue(NewestSection.record(entry))) {
+            moveToHistory(key, entry, false);
         }
     }
 

@@ -131,6 +131,34 @@ class VersionEngineTest {
         }
     }
 
+    /// The leader has collected the row and loads its key again, while this store has neither converted nor swept the DELETE.
+    @Test
+    void aFileOverADeletedUnconvertedRowLeaksNoValue() {
+        Run run = new Run(1);
+        run.engine.convert(1);
+        WriteRecord put = run.add(key(5), Kind.PUT, 10_000);
+        run.put(Family.DEFAULT, VersionKey.encode(key(5), put.start()), put.shortValue());
+        run.put(Family.WRITE, run.model.firstKey(), Run.logged(put).encode());
+        try (SstFormat.Writer writer = run.engine.sstFormat().newWriter(Family.WRITE)) {
+            ByteSlice other = run.add(key(6), Kind.PUT, 0).encode();
+            writer.put(run.model.lastKey(), other);
+            run.engine.ingestUnconverted(writer.finish(), KeyRange.ALL);
+        }
+        ByteSlice deletion = run.add(key(5), Kind.DELETE, 0).encode();
+        run.put(Family.WRITE, run.model.firstKey(), deletion);
+
+        try (SstFormat.Writer writer = run.engine.sstFormat().newWriter(Family.WRITE)) {
+            ByteSlice loaded = run.add(key(5), Kind.PUT, 0).encode();
+            writer.put(
+                    NewestSection.key(key(5)),
+                    NewestSection.entry(VersionKey.timestamp(run.model.firstKey()), loaded));
+            run.engine.flush();
+            run.engine.ingest(Family.WRITE, writer.finish());
+        }
+
+        run.checkNothingLeaks();
+    }
+
     /// Runs of zeros, which begin each other and resemble the section's prefix, and ordinary keys.
     private static ByteSlice key(int number) {
         return number < 4
