@@ -64,6 +64,31 @@ class QuietRegionsTest extends ReshapedStores {
     }
 
     @Test
+    void aRegionRegainsItsLeaseAfterAFailedTransferAndKeepsItsLocks() {
+        twoRegions();
+        run(3);
+        NodeId leader = cluster.awaitLeader(key("x"));
+        NodeId target = leader.equals(THREE) ? TWO : THREE;
+        cluster.world().network().partition(List.of(leader), List.of(target));
+        cluster.node(leader).rafts().group(SOURCE.group()).transferLeadership(target);
+        run(2);
+        cluster.world().network().heal();
+        run(5);
+        assertThat(cluster.counted(AWAKE)).as("replicas without a lease").isEqualTo(3);
+        assertThat(tryLock("x").error()).isNull();
+
+        run(10);
+
+        assertThat(cluster.counted(AWAKE)).isZero();
+        assertThat(tryLock("x").error()).as("the first lock is still held").isNotNull();
+    }
+
+    private RegionReply.Locked tryLock(String key) {
+        Timestamp start = cluster.oracle().next();
+        return (RegionReply.Locked) send(key(key), header -> lock(header, key, start));
+    }
+
+    @Test
     void closedTimestampsAreSavedOnlyAfterAChange() throws IOException {
         twoRegions();
         run(5);

@@ -191,6 +191,11 @@ public final class GroupHandle implements LocalGroup {
         transfer(new LoopEvent.TransferOffered(replica, target, reason));
     }
 
+    /// A new term loses the state machine's volatile state as a transfer does, so it is prepared in the same way.
+    void reelect() {
+        transfer(new LoopEvent.ReelectionAsked(replica));
+    }
+
     private void transfer(LoopEvent event) {
         env.tasks()
                 .start(

@@ -44,6 +44,8 @@ public sealed interface LoopEvent {
 
     record TransferOffered(Replica replica, NodeId target, String reason) implements LoopEvent {}
 
+    record ReelectionAsked(Replica replica) implements LoopEvent {}
+
     /// The node holds a replica, but is said to be no member.
     record EvictionAsked(Replica replica, NodeId node) implements LoopEvent {}
 

@@ -211,6 +211,10 @@ public final class RaftLoop {
                 offer.replica().offer(offer.target(), offer.reason());
                 touched(offer.replica());
             }
+            case LoopEvent.ReelectionAsked asked -> {
+                asked.replica().reelect();
+                touched(asked.replica());
+            }
             case LoopEvent.EvictionAsked asked -> asked.replica().evict(asked.node());
             case LoopEvent.MembersAsked asked -> {
                 asked.replica().changeMembers(asked);
@@ -459,6 +463,7 @@ public final class RaftLoop {
                     case LoopEvent.SnapshotAsked asked -> asked.result().complete(Optional.empty());
                     case LoopEvent.TransferAsked _,
                             LoopEvent.TransferOffered _,
+                            LoopEvent.ReelectionAsked _,
                             LoopEvent.EvictionAsked _,
                             LoopEvent.Received _,
                             LoopEvent.Fetched _,

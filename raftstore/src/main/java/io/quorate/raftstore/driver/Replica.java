@@ -50,7 +50,6 @@ import org.slf4j.LoggerFactory;
 /// One replica of a group: drives the core, and hands on what it says to the network, the log writer
 /// and the state machine. Owned by the loop, where not said otherwise.
 public final class Replica implements Comparable<Replica> {
-    private static final long OFFER_PAUSE_NANOS = 10_000_000_000L;
     private static final Logger logger = LoggerFactory.getLogger(Replica.class);
 
     /// How often a replica says that it waits for a snapshot.
@@ -77,6 +76,7 @@ public final class Replica implements Comparable<Replica> {
 
     private final Raft raft;
     private final GroupHandle handle;
+    private final TransferTimer transfers;
     private final Proposer proposer;
     private final PendingReads reads = new PendingReads();
     private final ReplicaMembers membership;
@@ -99,11 +99,6 @@ public final class Replica implements Comparable<Replica> {
 
     /// The term in which this replica leads; 0 if it does not.
     private long leadingTerm;
-
-    /// When leadership was last [offered][#offer].
-    private long offeredTerm;
-
-    private long offeredNanos;
 
     /// Leading, but the first entry of the term is not yet with the state machine.
     private boolean leadershipUntold;
@@ -190,6 +185,7 @@ public final class Replica implements Comparable<Replica> {
         this.moving = new LogMoving(this, log);
         this.outgoingSnapshots = new OutgoingSnapshots(this, raft, log, around);
         this.appliedIndex = opening.appliedIndex();
+        this.transfers = new TransferTimer(around.env());
         this.givenIndex = opening.appliedIndex();
         this.endedToWrite = opening.reinstalled();
         this.destroyFirst = opening.destroyFirst();
@@ -328,6 +324,9 @@ public final class Replica implements Comparable<Replica> {
         }
         raft.tick();
         ticks++;
+        if (transfers.isReelectionDue(raft.hasLostLeaseToTransfer(), hasNoWriteInFlight())) {
+            handle.reelect();
+        }
         if (leadingTerm == 0 && reads.isAsking()) {
             // The question to the leader, or its answer, may be lost.
             raft.readIndex(reads.lastAsked());
@@ -538,17 +537,25 @@ public final class Replica implements Comparable<Replica> {
 
     /// Transfers only to a voter that has caught up, and seldom again after an offer in this term failed.
     void offer(NodeId target, String reason) {
-        long now = around.env().clock().nanos();
         if (leadingTerm == 0
-                || (offeredTerm == leadingTerm && now - offeredNanos < OFFER_PAUSE_NANOS)
                 || !around.liveness().canLead(target.value())
-                || !progress().upToDate().contains(target)) {
+                || !progress().upToDate().contains(target)
+                || !transfers.tryOffer(leadingTerm)) {
             return;
         }
-        offeredTerm = leadingTerm;
-        offeredNanos = now;
         logger.info("leadership transferred group={} to={} reason=\"{}\"", id(), target, reason);
         raft.transferLeadership(target.value());
+    }
+
+    /// A write in flight would end with an unknown outcome, so it postpones the re-election.
+    void reelect() {
+        if (leftIndex == 0 && hasNoWriteInFlight()) {
+            raft.regainLease();
+        }
+    }
+
+    private boolean hasNoWriteInFlight() {
+        return givenIndex == raft.lastIndex();
     }
 
     void changeMembers(LoopEvent.MembersAsked asked) {

@@ -35,6 +35,13 @@ final class Election {
         tryCampaign(Campaign.TRANSFER);
     }
 
+    void regainLease() {
+        if (replica.leases.isLostToFailedTransfer() && isEligible()) {
+            replica.becomeFollower(replica.term(), Raft.NONE);
+            campaignForTransfer();
+        }
+    }
+
     /// Whether this replica may be elected: a voter whose log is not being replaced.
     boolean isPromotable() {
         return replica.tracker.isVoter(replica.id) && !replica.log.hasPendingSnapshot();
@@ -124,11 +131,13 @@ final class Election {
             replica.leases.releaseAgain();
             return;
         }
-        if (!replica.isLeader()
-                && isPromotable()
-                && !replica.log.hasUnappliedConfChange(CONF_SCAN_PAGE_BYTES)) {
+        if (!replica.isLeader() && isEligible()) {
             run(campaign);
         }
+    }
+
+    private boolean isEligible() {
+        return isPromotable() && !replica.log.hasUnappliedConfChange(CONF_SCAN_PAGE_BYTES);
     }
 
     private void run(Campaign campaign) {

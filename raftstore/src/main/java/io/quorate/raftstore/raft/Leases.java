@@ -189,6 +189,11 @@ final class Leases {
         groundsChanged();
     }
 
+    /// Whether this leader lacks a lease only because of a transfer that it has given up.
+    boolean isLostToFailedTransfer() {
+        return handedOver && supported && replica.transferee == Raft.NONE;
+    }
+
     /// The support given to, or received from, another store began or ended, or this store's health
     /// changed.
     void supportChanged() {

@@ -108,6 +108,17 @@ public final class Raft {
         invariants.check();
     }
 
+    /// Whether this leader lacks a lease because a transfer failed. The transferee may still campaign at any time in this term.
+    public boolean hasLostLeaseToTransfer() {
+        return replica.leases.isLostToFailedTransfer();
+    }
+
+    /// Starts the re-election of a leader that [#hasLostLeaseToTransfer]. Does nothing on other replicas.
+    public void regainLease() {
+        election.regainLease();
+        invariants.check();
+    }
+
     /// Asks the leader to hand over to `transferee`, given up after an election timeout. One that is to hand over
     /// to itself does not lead for a [lost one][#returned()] any more.
     public void transferLeadership(long transferee) {

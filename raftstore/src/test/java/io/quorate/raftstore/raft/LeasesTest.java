@@ -352,13 +352,19 @@ class LeasesTest {
     }
 
     @Test
-    void handingOverEndsTheLeaseForGood() {
+    void aFailedTransferEndsTheLeaseUntilAReelection() {
         Raft leader = led();
         away.add(2L);
         leader.transferLeadership(2);
         assertThat(leader.leaseGrounds()).isNull();
         tick(2 * ELECTION_TICKS);
         assertThat(leader.leaseGrounds()).isNull();
+
+        long term = leader.term();
+        leader.regainLease();
+        tick(4);
+        assertThat(leader.term()).isEqualTo(term + 1);
+        assertThat(leader.leaseGrounds()).isNotNull();
     }
 
     @Test

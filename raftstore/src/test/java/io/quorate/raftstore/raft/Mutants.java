@@ -93,10 +93,7 @@ final class Mutants {
                             "etcd 7625, 11284",
                             "test RaftTest noCampaignWhileACommittedMembershipChangeIsNotApplied",
                             "Election.java",
-                            """
-
-                                            && !replica.log.hasUnappliedConfChange(CONF_SCAN_PAGE_BYTES)\
-                            """,
+                            " && !replica.log.hasUnappliedConfChange(CONF_SCAN_PAGE_BYTES)",
                             ""),
                     new Mutant(
                             "learners campaign",
