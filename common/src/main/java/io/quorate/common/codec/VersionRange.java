@@ -7,7 +7,7 @@ package io.quorate.common.codec;
 /// `docs/internals/rpc.md`.
 public record VersionRange(int oldest, int newest) {
     /// Of this release. Version 1 had no negotiation, so no later release runs beside it.
-    public static final VersionRange SUPPORTED = new VersionRange(2, 4);
+    public static final VersionRange SUPPORTED = new VersionRange(2, 5);
 
     public boolean contains(int version) {
         return oldest <= version && version <= newest;

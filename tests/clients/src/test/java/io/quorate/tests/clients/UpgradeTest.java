@@ -149,10 +149,9 @@ class UpgradeTest {
         }
     }
 
-    /// The fixtures from 0.3.0 on, each with the objects of its predecessor. The last needs `-Pfull` while its formats are
-    /// the current ones.
+    /// The fixtures from 0.3.0 on, each with the objects of its predecessor.
     static List<Path> laterFixtures() {
-        return Boolean.getBoolean("quorate.full") ? List.of(THIRD, FOURTH) : List.of(THIRD);
+        return List.of(THIRD, FOURTH);
     }
 
     @ParameterizedTest

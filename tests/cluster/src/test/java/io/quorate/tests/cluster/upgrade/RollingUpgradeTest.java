@@ -64,6 +64,11 @@ final class RollingUpgradeTest {
     }
 
     @Test
+    void nodesOf040ServeWithNewOnesUntilTheUpgradeIsConfirmed() throws Exception {
+        upgradeFrom(Release.V0_4_0, true);
+    }
+
+    @Test
     void nodesOf030ServeWithNewOnesUntilTheUpgradeIsConfirmed() throws Exception {
         upgradeFrom(Release.V0_3_0, true);
     }
