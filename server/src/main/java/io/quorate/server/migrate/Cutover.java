@@ -1,6 +1,7 @@
 package io.quorate.server.migrate;
 
 import io.quorate.common.env.Tasks;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,8 @@ import java.util.stream.Stream;
 final class Cutover {
     /// A busy session of PostgreSQL reports its counters once a second, and an asynchronous commit is flushed sooner.
     private static final Duration OBSERVATION = Duration.ofSeconds(2);
+
+    private static final String LARGE_OBJECTS = "pg_largeobject";
 
     private static final String COUNTERS =
             SourceLock.WRITABLE
@@ -43,6 +46,9 @@ final class Cutover {
     /// The counters and sequences at the start.
     private final Set<List<String>> before = new HashSet<>();
 
+    /// Covers the source's data that has been read under the locks.
+    private final Checksum digest = new Checksum();
+
     Cutover(
             Tasks tasks,
             SqlClient source,
@@ -58,15 +64,9 @@ final class Cutover {
         this.out = out;
     }
 
-    /// Returns only if both sides are equal.
-    void run(Replication replication, Dump schema) throws SQLException, InterruptedException {
-        List<List<String>> sequences = sequences();
-        before.addAll(sequences);
-        before.addAll(source.rows(COUNTERS));
-        tasks.sleepNanos(OBSERVATION.toNanos());
-        requireUnwritten();
-        source.execute("SET lock_timeout = " + SourceLock.WAIT_MILLIS);
-        lock.acquire(out);
+    /// Returns only if both sides are equal, with a digest of the source's data.
+    String run(Replication replication, Dump schema) throws SQLException, InterruptedException {
+        List<List<String>> sequences = lockSource();
         replication.catchUp();
         for (List<String> sequence : sequences) {
             if (isMoved(sequence.getFirst())) {
@@ -78,7 +78,7 @@ final class Cutover {
         List<String> different = compareTables(replication.completeTables());
         if (different.isEmpty()) {
             refreshViews(schema);
-            LargeObjectCopy.requireEqual(lock.holder(), target);
+            addToDigest(LARGE_OBJECTS, LargeObjectCopy.requireEqual(lock.holder(), target).hash());
         }
         requireUnwritten();
         if (!different.isEmpty()) {
@@ -87,6 +87,38 @@ final class Cutover {
                             + String.join(", ", different)
                             + "\nThe subscription still runs. Correct their rows and repeat this command, or abandon the migration.");
         }
+        return digest.total().hash();
+    }
+
+    /// Computes the same digest as [#run], but neither reads nor changes the target's data.
+    String digestSource() throws SQLException {
+        lockSource();
+        for (SourceTable table : SourceTable.all(source)) {
+            lock.requireNoWriter();
+            if (isMoved(table.name())) {
+                addToDigest(table.name(), table.checksum(source, table.columns()).hash());
+            }
+        }
+        addToDigest(LARGE_OBJECTS, LargeObjectCopy.checksum(lock.holder()).hash());
+        requireUnwritten();
+        return digest.total().hash();
+    }
+
+    /// Locks the source if it is idle, and returns its [#sequences].
+    private List<List<String>> lockSource() throws SQLException {
+        List<List<String>> sequences = sequences();
+        before.addAll(sequences);
+        before.addAll(source.rows(COUNTERS));
+        tasks.sleepNanos(OBSERVATION.toNanos());
+        requireUnwritten();
+        source.execute("SET lock_timeout = " + SourceLock.WAIT_MILLIS);
+        lock.acquire(out);
+        sequences.forEach(row -> addToDigest(row.get(0), row.get(1) + " " + row.get(2)));
+        return sequences;
+    }
+
+    private void addToDigest(String relation, String content) {
+        digest.add((relation + " " + content + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /// The arguments of `setval` for each sequence.
@@ -101,7 +133,7 @@ final class Cutover {
         return sequences;
     }
 
-    /// Fails if the source was written since [#run] began, or a writer waits.
+    /// Fails if the source was written since it was first observed, or a writer waits.
     void requireUnwritten() throws SQLException {
         Set<String> written = new TreeSet<>(source.column(OPEN_WRITES));
         Stream.concat(source.rows(COUNTERS).stream(), sequences().stream())
@@ -140,6 +172,7 @@ final class Cutover {
             tasks.start("migrate-checksum", reading);
             Checksum.Total actual = table.checksum(target, table.columns());
             Checksum.Total expected = await(reading);
+            addToDigest(table.name(), expected.hash());
             if (!actual.equals(expected) && !complete.contains(table.name())) {
                 replaceRows(table);
                 actual = table.checksum(target, table.columns());

@@ -29,15 +29,17 @@ final class LargeObjectCopy {
 
     private LargeObjectCopy() {}
 
-    /// Compares the oids and contents of both sides.
-    static void requireEqual(SqlClient source, SqlClient target) throws SQLException {
-        if (!checksum(source).equals(checksum(target))) {
+    /// Compares the oids and contents of both sides, and returns their checksum.
+    static Checksum.Total requireEqual(SqlClient source, SqlClient target) throws SQLException {
+        Checksum.Total expected = checksum(source);
+        if (!expected.equals(checksum(target))) {
             throw new IllegalStateException(
                     "the large objects differ\nStop their writers on both sides, and repeat this command.");
         }
+        return expected;
     }
 
-    private static Checksum.Total checksum(SqlClient side) throws SQLException {
+    static Checksum.Total checksum(SqlClient side) throws SQLException {
         Checksum checksum = new Checksum();
         for (List<String> page = side.column(OIDS, 0);
                 !page.isEmpty();

@@ -12,6 +12,8 @@ import java.util.function.Consumer;
 public final class Migration {
     private static final int ATTEMPTS_MAX = 60;
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
+    private static final String SCHEMA_ADVICE =
+            "Make the same change in the target, and pass --accept-schema-change.";
 
     /// The advisory lock that keeps two commands apart: "quorate" in ASCII.
     private static final long LOCK_KEY = 0x71756f72617465L;
@@ -44,7 +46,7 @@ public final class Migration {
         Findings findings = new Findings();
         try (SqlClient from = source.connect()) {
             try (SqlClient cluster = target.connect()) {
-                checkTarget(cluster, findings);
+                checkTarget(from, cluster, findings);
                 SharedRoles.check(from, cluster, findings);
             } catch (SQLException failure) {
                 findings.add(
@@ -61,18 +63,15 @@ public final class Migration {
     /// Checks, copies the roles and the schema, subscribes, and waits until the target has caught up.
     public void start() throws SQLException, IOException, InterruptedException {
         repeatAfterOutages((from, cluster) -> {
+            Findings findings = new Findings();
+            checkTarget(from, cluster, findings);
+            requireAllowed(findings);
             MigrationState found = MigrationState.read(cluster, target.database());
-            MigrationState state = found == null ? createDatabase(from, cluster) : found;
+            MigrationState state = found == null ? createDatabase(from, cluster, findings) : found;
             try (SqlClient to = target.connect(target.database())) {
                 lock(to);
                 Replication replication = new Replication(tasks, state, from, to, out);
-                if (state.isVerified() && !replication.isEnabled()) {
-                    out.accept(
-                            "The migration into "
-                                    + target.database()
-                                    + " has finished before. Nothing was copied.");
-                    return;
-                }
+
                 if (!replication.exists()) {
                     requireSameSchema(
                             state, source.schema(), "Abandon the migration, and start again.");
@@ -100,9 +99,21 @@ public final class Migration {
                     SqlClient holder = source.connect()) {
                 lock(to);
                 Replication replication = new Replication(tasks, state, from, to, out);
-                if (state.isVerified() && !replication.isEnabled()) {
+                Cutover cutover =
+                        new Cutover(
+                                tasks,
+                                from,
+                                new SourceLock(holder),
+                                to,
+                                consent.skipsRefused(),
+                                out);
+                if (replication.isFinished()) {
+                    requireSameSource(from, to, cutover);
+                    if (!acceptsSchemaChange) {
+                        requireSameSchema(state, source.schema(), SCHEMA_ADVICE);
+                    }
                     out.accept(
-                            "An earlier run found the tables equal. Nothing is copied or compared again.");
+                            "The source's data is unchanged since an earlier run found the tables equal. Later changes in the target are kept.");
                 } else if (!replication.exists()) {
                     throw notStarted();
                 } else {
@@ -111,27 +122,18 @@ public final class Migration {
                             .write(to, target.database());
                     Dump schema = source.schema();
                     if (!acceptsSchemaChange) {
-                        requireSameSchema(
-                                state,
-                                schema,
-                                "Make the same change in the target, and pass --accept-schema-change.");
+                        requireSameSchema(state, schema, SCHEMA_ADVICE);
                     }
-                    Cutover cutover =
-                            new Cutover(
-                                    tasks,
-                                    from,
-                                    new SourceLock(holder),
-                                    to,
-                                    consent.skipsRefused(),
-                                    out);
-                    cutover.run(replication, schema);
+                    String dataDigest = cutover.run(replication, schema);
                     if (!source.schema().digest().equals(schema.digest())) {
                         throw new IllegalStateException(
                                 "the source's schema changed during the comparison");
                     }
                     to.execute("BEGIN");
                     addUnvalidatedChecks(schema, to);
-                    state.verified().write(to, target.database());
+                    state.verified(schema).write(to, target.database());
+                    new SourceFingerprint(SourceFingerprint.identityOf(from), dataDigest)
+                            .write(to, target.database());
                     cutover.requireUnwritten();
                     to.execute("COMMIT");
                 }
@@ -140,6 +142,27 @@ public final class Migration {
             }
             out.accept("Finished. Connect the application to " + target.database() + ".");
         });
+    }
+
+    /// Fails unless the source is the one that an earlier `finish` compared, with the same data.
+    private void requireSameSource(SqlClient from, SqlClient to, Cutover cutover)
+            throws SQLException {
+        SourceFingerprint compared = SourceFingerprint.read(to);
+        if (compared == null) {
+            throw finishedBefore("it left no record by which to check the source");
+        }
+        if (!compared.identity().equals(SourceFingerprint.identityOf(from))) {
+            throw finishedBefore("its source was another server or database");
+        }
+        if (!compared.dataDigest().equals(cutover.digestSource())) {
+            throw finishedBefore("the source has been written since");
+        }
+    }
+
+    private IllegalStateException finishedBefore(String problem) {
+        return new IllegalStateException(
+                "a migration into %s has finished before, and %s\nNothing was copied. To move the source as it is now, drop that database or choose another name with --as, and run `quorate migrate start`."
+                        .formatted(target.database(), problem));
     }
 
     /// Runs under the source's locks, so it also lists a writer that has come since the last check.
@@ -178,7 +201,8 @@ public final class Migration {
         }
     }
 
-    private void checkTarget(SqlClient cluster, Findings findings) throws SQLException {
+    private void checkTarget(SqlClient from, SqlClient cluster, Findings findings)
+            throws SQLException {
         if (!cluster.hasRelation("quorate_internal.subscriptions")) {
             findings.add(
                     Kind.BLOCKER,
@@ -189,11 +213,24 @@ public final class Migration {
                 .forEach(user ->
                         findings.add(Kind.BLOCKER, "the target's user must be a superuser", user));
         if (cluster.exists("SELECT 1 FROM pg_database WHERE datname = ?", target.database())
-                && MigrationState.read(cluster, target.database()) == null) {
+                && !isResumable(from, cluster)) {
             findings.add(
                     Kind.BLOCKER,
                     "the database exists in the target; drop it, or choose another name with --as",
                     target.database());
+        }
+    }
+
+    /// Whether the target database belongs to an unfinished migration that this source can continue.
+    private boolean isResumable(SqlClient from, SqlClient cluster) throws SQLException {
+        MigrationState state = MigrationState.read(cluster, target.database());
+        if (state == null) {
+            return false;
+        }
+        try (SqlClient to = target.connect(target.database())) {
+            Replication replication = new Replication(tasks, state, from, to, out);
+            return !replication.isFinished()
+                    && (!replication.exists() || replication.isPublished());
         }
     }
 
@@ -216,11 +253,9 @@ public final class Migration {
         return source.roles(from.exists(SourceChecks.READS_PASSWORDS));
     }
 
-    private MigrationState createDatabase(SqlClient from, SqlClient cluster)
+    private MigrationState createDatabase(SqlClient from, SqlClient cluster, Findings findings)
             throws SQLException, IOException, InterruptedException {
-        Findings findings = new Findings();
-        checkTarget(cluster, findings);
-        requireAllowed(findings);
+
         checkSource(from, findings);
         SharedRoles.check(from, cluster, findings);
         requireAllowed(findings);

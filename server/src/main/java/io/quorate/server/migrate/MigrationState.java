@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// The record of a migration, kept as a setting of the target database.
 ///
 /// @param name of the subscription, its slot and its main publication; random, so that two migrations share nothing
-/// @param schemaDigest of the dump that was loaded
+/// @param schemaDigest of the dump that was loaded, or with which the tables were last found equal
 /// @param isVerified whether all tables were equal. Once the subscription has stopped too, the application may write here,
 ///     and no step changes data
 record MigrationState(String name, String schemaDigest, boolean isVerified) {
@@ -39,8 +39,8 @@ record MigrationState(String name, String schemaDigest, boolean isVerified) {
                 .orElse(null);
     }
 
-    MigrationState verified() {
-        return new MigrationState(name, schemaDigest, true);
+    MigrationState verified(Dump schema) {
+        return new MigrationState(name, schema.digest(), true);
     }
 
     void write(SqlClient target, String database) throws SQLException {

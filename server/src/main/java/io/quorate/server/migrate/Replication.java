@@ -22,6 +22,7 @@ final class Replication {
     private final Tasks tasks;
     private final String name;
     private final String inserts;
+    private final boolean isVerified;
     private final SqlClient source;
     private final SqlClient target;
     private final Consumer<String> out;
@@ -35,6 +36,7 @@ final class Replication {
         this.tasks = tasks;
         this.name = state.name();
         this.inserts = name + "_inserts";
+        this.isVerified = state.isVerified();
         this.source = source;
         this.target = target;
         this.out = out;
@@ -44,10 +46,15 @@ final class Replication {
         return target.exists("SELECT 1 FROM pg_subscription WHERE subname = ?", name);
     }
 
-    /// False once [#drop] has begun: DROP SUBSCRIPTION disables it before it drops the slot.
-    boolean isEnabled() throws SQLException {
-        return target.exists(
-                "SELECT 1 FROM pg_subscription WHERE subname = ? AND subenabled", name);
+    /// Whether the tables were equal and the stream has stopped. DROP SUBSCRIPTION disables it before it drops the slot.
+    boolean isFinished() throws SQLException {
+        return isVerified
+                && !target.exists(
+                        "SELECT 1 FROM pg_subscription WHERE subname = ? AND subenabled", name);
+    }
+
+    boolean isPublished() throws SQLException {
+        return source.exists("SELECT 1 FROM pg_publication WHERE pubname = ?", name);
     }
 
     /// Replaces what an interrupted attempt left in the source.
@@ -97,7 +104,7 @@ final class Replication {
 
     /// Waits until all tables are copied, and all that the source has committed by now is applied.
     void catchUp() throws SQLException {
-        if (!source.exists("SELECT 1 FROM pg_publication WHERE pubname = ?", name)) {
+        if (!isPublished()) {
             throw new IllegalStateException(
                     "the source has no publication "
                             + name

@@ -170,7 +170,7 @@ final class MigrateCommandTest {
         // Repeated steps leave the application's new data alone.
         assertThat(Sql.longs(clerk, "INSERT INTO item DEFAULT VALUES RETURNING id"))
                 .containsExactly(6L);
-        migrate(0, "start");
+        assertThat(migrate(1, "start")).contains("the database exists in the target");
         migrate(0, "finish");
         assertThat(Sql.longs(clerk, "INSERT INTO item DEFAULT VALUES RETURNING id"))
                 .containsExactly(7L);

@@ -19,21 +19,31 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 
-/// A PostgreSQL 18 on a free loopback port, whose superuser `postgres` needs a password.
+/// A PostgreSQL on a free loopback port, whose superuser `postgres` needs a password.
 final class SourceServer implements AutoCloseable {
-    static final Path PROGRAMS =
-            Path.of(System.getProperty("quorate.postgres18", "/usr/lib/postgresql/18/bin"));
+
     static final String PASSWORD = "hush-hush '\\&";
 
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
+    private final Path programs;
     private final Path directory;
     private final int port;
 
-    /// @param directory empty, and reachable by the user `postgres`
     SourceServer(Path directory) throws IOException {
+        this(directory, 18);
+    }
+
+    /// @param directory empty, and reachable by the user `postgres`
+    SourceServer(Path directory, int major) throws IOException {
+        programs =
+                Path.of(
+                        System.getProperty(
+                                "quorate.postgres" + major,
+                                "/usr/lib/postgresql/" + major + "/bin"));
         Assumptions.assumeTrue(
-                Files.isExecutable(PROGRAMS.resolve("initdb")), "PostgreSQL 18 is not installed");
+                Files.isExecutable(programs.resolve("initdb")),
+                "PostgreSQL " + major + " is not installed");
         this.directory = directory;
         Files.writeString(directory.resolve("password"), PASSWORD);
         if (IS_ROOT) {
@@ -76,7 +86,7 @@ final class SourceServer implements AutoCloseable {
                 port,
                 name,
                 Map.of("user", "postgres", "password", PASSWORD),
-                PROGRAMS);
+                programs);
     }
 
     static String encoded(String text) {
@@ -96,7 +106,7 @@ final class SourceServer implements AutoCloseable {
                         "--source=postgresql://%s@127.0.0.1:%d/%s"
                                 .formatted(user, port, encoded(database)),
                         "--url=postgresql://" + hosts,
-                        "--pg-bin=" + PROGRAMS));
+                        "--pg-bin=" + programs));
         ProcessBuilder builder =
                 new ProcessBuilder(NodeProcesses.commandLine(QuorateCommand.class.getName(), all));
         builder.environment().put("QUORATE_SOURCE_PASSWORD", PASSWORD);
@@ -106,7 +116,7 @@ final class SourceServer implements AutoCloseable {
     ProcessBuilder client(String program, String... arguments) {
         ProcessBuilder builder =
                 new ProcessBuilder(
-                        PROGRAMS.resolve(program).toString(),
+                        programs.resolve(program).toString(),
                         "-h",
                         "127.0.0.1",
                         "-p",
@@ -126,7 +136,7 @@ final class SourceServer implements AutoCloseable {
     private void control(String program, String... arguments) throws IOException {
         List<String> command =
                 new ArrayList<>(IS_ROOT ? List.of("runuser", "-u", "postgres", "--") : List.of());
-        command.addAll(List.of(PROGRAMS.resolve(program).toString(), "-D", "data"));
+        command.addAll(List.of(programs.resolve(program).toString(), "-D", "data"));
         command.addAll(List.of(arguments));
         Subprocess.run(0, new ProcessBuilder(command).directory(directory.toFile()));
     }
