@@ -427,8 +427,9 @@ public sealed interface Expr {
 
     /// `ROW(…)`, or a table's whole row.
     ///
+    /// @param children the [#fields]; in an optional row, a marker that is NULL only without a match may follow them
     /// @param names of the columns of a table; empty where the fields have none
-    /// @param optional of a table that an outer join fills with nulls: then the value is null
+    /// @param optional whether it is on the nullable side of an outer join. The value is then NULL if all children are
     record Row(List<Expr> children, List<String> names, boolean optional, SqlType type)
             implements Expr {
         /// `ROW(…)`.
@@ -443,6 +444,10 @@ public sealed interface Expr {
         /// A value of a composite type, with a value for each of its fields.
         public Row(List<Expr> children, SqlType type) {
             this(children, type.fields().stream().map(SqlType.Field::name).toList(), false, type);
+        }
+
+        public List<Expr> fields() {
+            return optional ? children.subList(0, names.size()) : children;
         }
 
         @Override

@@ -14,6 +14,7 @@ import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.MatchMarkers;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SystemColumns;
@@ -26,6 +27,7 @@ import io.quorate.sql.stored.RangeEntry;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,10 +67,10 @@ final class JoinBinder {
                                     + " reference.");
         }
         if (kind == JoinKind.RIGHT || kind == JoinKind.FULL) {
-            left = marked(left);
+            left = withRowMarker(marked(left));
         }
         if (kind == JoinKind.LEFT || kind == JoinKind.FULL) {
-            right = marked(right);
+            right = withRowMarker(marked(right));
         }
         Item joined;
         if (join.natural()) {
@@ -122,6 +124,23 @@ final class JoinBinder {
                 side.columns(),
                 side.lateral(),
                 side.locks());
+    }
+
+    /// Adds a marker to the nullable side if the statement uses one of its rows as a value. A row that an earlier outer join
+    /// made optional keeps the marker of that join.
+    private Item withRowMarker(Item side) {
+        Predicate<Scope.Table> needsMarker =
+                table -> table.whole() == Scope.WholeRow.RECORD && binding.namesWholeRow(table);
+        if (side.tables().stream().noneMatch(needsMarker)) {
+            return side;
+        }
+        Rel rel = MatchMarkers.appendTo(side.rel());
+        Expr marker = BoundRel.references(rel).getLast();
+        List<Scope.Table> tables =
+                side.tables().stream()
+                        .map(table -> needsMarker.test(table) ? table.withMarker(marker) : table)
+                        .toList();
+        return new Item(rel, tables, side.columns(), side.lateral(), side.locks());
     }
 
     private static List<Name> sharedNames(Item left, Item right, int position) {

@@ -199,8 +199,13 @@ final class RowBinder {
         if (own.isEmpty()) {
             binding.declare(reference, DeclaredType.ofRecord(fields));
         }
+        List<Expr> values = new ArrayList<>();
+        table.row().forEach(column -> values.add(expressions.placed(column, position)));
+        if (table.marker() != null) {
+            values.add(table.marker());
+        }
         return new Expr.Row(
-                table.row().stream().map(column -> expressions.placed(column, position)).toList(),
+                values,
                 fields.stream().map(OutputColumn::name).toList(),
                 table.whole() == Scope.WholeRow.OPTIONAL_RECORD,
                 table.rowType());

@@ -86,8 +86,8 @@ public final class Selection {
     private static List<Output> columns(
             Expr.Row row, List<OutputColumn> fields, Schema schema, int position) {
         List<Output> outputs = new ArrayList<>();
-        for (int i = 0; i < row.children().size(); i++) {
-            Expr child = row.children().get(i);
+        for (int i = 0; i < row.fields().size(); i++) {
+            Expr child = row.fields().get(i);
             String name = row.names().isEmpty() ? "f" + (i + 1) : row.names().get(i);
             DeclaredType declared =
                     fields.isEmpty()

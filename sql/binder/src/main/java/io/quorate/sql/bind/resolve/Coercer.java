@@ -217,7 +217,7 @@ public final class Coercer {
     /// `ROW(…)` as a value of a composite type: each field goes its own way.
     private Expr record(Expr.Row row, SqlType type, CastContext context, int position) {
         List<SqlType.Field> fields = type.fields();
-        int given = row.children().size();
+        int given = row.fields().size();
         if (given != fields.size()) {
             throw noRecord(row, type, position)
                     .withDetail(

@@ -50,12 +50,12 @@ public final class FieldAccess {
 
     public static Expr of(Expr value, String name, int position) {
         if (value instanceof Expr.Row row && row.names().contains(name)) {
-            return row.children().get(row.names().indexOf(name));
+            return row.fields().get(row.names().indexOf(name));
         }
         if (value instanceof Expr.Row row && row.names().isEmpty()) {
-            for (int i = 0; i < row.children().size(); i++) {
+            for (int i = 0; i < row.fields().size(); i++) {
                 if (name.equals("f" + (i + 1))) {
-                    return row.children().get(i);
+                    return row.fields().get(i);
                 }
             }
             throw Errors.error(
@@ -113,7 +113,7 @@ public final class FieldAccess {
     /// returns it, or the fields of a record by position.
     public static List<Expr> defined(Expr value, List<RowTypes.Field> fields) {
         if (value instanceof Expr.Row row && fields.equals(RowTypes.fieldsOf(row.type()))) {
-            return row.children();
+            return row.fields();
         }
         List<Expr> all = new ArrayList<>();
         for (RowTypes.Field field : fields) {
@@ -192,8 +192,8 @@ public final class FieldAccess {
                                         && call.callee().implementation()
                                                 instanceof Reader(int index)
                                         && call.children().getFirst() instanceof Expr.Row row
-                                        && row.children().get(index).type().sameTypeAs(call.type())
-                                ? row.children().get(index)
+                                        && row.fields().get(index).type().sameTypeAs(call.type())
+                                ? row.fields().get(index)
                                 : each);
     }
 

@@ -91,7 +91,7 @@ public record InlinedTable(Rel rows, Expr result) {
                     || type.sameTypeAs(SqlType.RECORD)) {
                 return null;
             }
-            values = row.children();
+            values = row.fields();
         } else if (convertsToDomain(body.routine(), columns)) {
             return null;
         }

@@ -277,6 +277,11 @@ public final class Binding {
                         root, each -> each.parts().size() > 1 && each.last().equals(column));
     }
 
+    /// Whether the statement may use a FROM item's row as one value. Walks the syntax tree.
+    public boolean namesWholeRow(Scope.Table table) {
+        return root == null || MatchMarkers.namesWholeRow(root, table);
+    }
+
     /// Says that the statement is a definition that an older release stored as plain text.
     public void readOlderText() {
         readsOlderText = true;

@@ -91,7 +91,7 @@ public final class Grouping {
             return;
         }
         if (expr instanceof Expr.ColumnRef column) {
-            if (!addIfDetermined(column)) {
+            if (!isMarker(column) && !addIfDetermined(column)) {
                 throw ungrouped(column, inside);
             }
             return;
@@ -102,6 +102,11 @@ public final class Grouping {
             return;
         }
         expr.children().forEach(each -> collect(each, inside));
+    }
+
+    /// Whether it is the marker of a whole row. A row that is grouped by its columns, and not as a whole, does without it.
+    private boolean isMarker(Expr expr) {
+        return scope.tables().stream().anyMatch(table -> expr.equals(table.marker()));
     }
 
     /// Equal calls share a result unless they are volatile. -1 for a call that was not collected.
@@ -278,6 +283,9 @@ public final class Grouping {
         if (expr instanceof Expr.PendingGrouping pending) {
             int place = questions.indexOf(question(pending));
             return new Expr.ColumnRef(groups.size() + calls.size() + place, expr.type());
+        }
+        if (isMarker(expr)) {
+            return Expr.Constant.nullOf(expr.type());
         }
         List<Expr> changed = new ArrayList<>();
         for (Expr child : expr.children()) {

@@ -43,6 +43,7 @@ public record Scope(
     /// @param row the relation's current columns; in a stored query `columns` are those it was defined with
     /// @param whole what the table's name means as a value
     /// @param rowType a composite type with the columns of `row` as its fields, or `record`
+    /// @param marker NULL exactly where an outer join found no row; null unless [MatchMarkers] has added one
     public record Table(
             String alias,
             @Nullable String schema,
@@ -52,7 +53,8 @@ public record Scope(
             List<Column> hidden,
             List<Column> row,
             WholeRow whole,
-            SqlType rowType) {
+            SqlType rowType,
+            @Nullable Expr marker) {
         public Table(
                 String alias,
                 @Nullable String schema,
@@ -68,7 +70,8 @@ public record Scope(
                     List.of(),
                     columns,
                     WholeRow.RECORD,
-                    SqlType.RECORD);
+                    SqlType.RECORD,
+                    null);
         }
 
         /// The oid of the table, partition or view that was named, for an item whose rows have keys.
@@ -80,16 +83,22 @@ public record Scope(
 
         public Table withHidden(List<Column> newHidden) {
             return new Table(
-                    alias, schema, columns, table, keySlot, newHidden, row, whole, rowType);
+                    alias, schema, columns, table, keySlot, newHidden, row, whole, rowType, marker);
         }
 
         public Table withWhole(WholeRow newWhole) {
             return new Table(
-                    alias, schema, columns, table, keySlot, hidden, row, newWhole, rowType);
+                    alias, schema, columns, table, keySlot, hidden, row, newWhole, rowType, marker);
         }
 
         public Table withRowType(SqlType type) {
-            return new Table(alias, schema, columns, table, keySlot, hidden, row, whole, type);
+            return new Table(
+                    alias, schema, columns, table, keySlot, hidden, row, whole, type, marker);
+        }
+
+        public Table withMarker(Expr newMarker) {
+            return new Table(
+                    alias, schema, columns, table, keySlot, hidden, row, whole, rowType, newMarker);
         }
 
         /// On the side of an outer join that may stay empty.
@@ -112,7 +121,8 @@ public record Scope(
                     hidden,
                     newRow,
                     whole,
-                    rowType);
+                    rowType,
+                    marker);
         }
 
         public Table mapped(UnaryOperator<Expr> mapping, int shift) {
@@ -126,7 +136,8 @@ public record Scope(
                     mapped(hidden, mapping),
                     row == columns ? mapped : mapped(row, mapping),
                     whole,
-                    rowType);
+                    rowType,
+                    marker == null ? null : mapping.apply(marker));
         }
 
         private static List<Column> mapped(List<Column> columns, UnaryOperator<Expr> mapping) {

@@ -12,6 +12,7 @@ import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.Types;
 import java.util.EnumSet;
 import java.util.List;
@@ -104,7 +105,8 @@ public final class SystemColumns {
     private static Scope.Column ofRow(String name, Relation relation, Expr value, String alias) {
         int slot = 0;
         for (RelationColumn column : relation.columns()) {
-            if (column.notNull()) {
+            // IS NOT NULL of a record tests its fields.
+            if (column.notNull() && column.type().kind() != TypeKind.RECORD) {
                 return new Scope.Column(
                         name,
                         ifPresent(new Expr.ColumnRef(slot, column.type()), value),

@@ -93,17 +93,22 @@ final class Composites {
     }
 
     static Evaluator row(Expr.Row expr, Evaluator[] children) {
-        List<SqlType> types = expr.children().stream().map(Expr::type).toList();
+        List<SqlType> types = expr.fields().stream().map(Expr::type).toList();
         return (frame, row) -> {
             @Nullable Object[] values = Evaluator.all(children, frame, row);
-            List<TypedDatum> fields = new ArrayList<>(children.length);
             boolean absent = expr.optional();
-            for (int i = 0; i < children.length; i++) {
+            for (int i = 0; absent && i < values.length; i++) {
+                absent = values[i] == null;
+            }
+            if (absent) {
+                return null;
+            }
+            List<TypedDatum> fields = new ArrayList<>(types.size());
+            for (int i = 0; i < types.size(); i++) {
                 String name = expr.names().isEmpty() ? null : expr.names().get(i);
-                absent &= values[i] == null;
                 fields.add(new TypedDatum(name, types.get(i), values[i]));
             }
-            return absent ? null : fields;
+            return fields;
         };
     }
 }

@@ -116,7 +116,7 @@ final class ExprText {
                             + "))";
             case Expr.ArrayOf array -> "ARRAY[" + joined(array.children(), ", ") + "]";
             case Expr.Subscript subscript -> subscript(subscript.children());
-            case Expr.Row row -> "ROW(" + joined(row.children(), ", ") + ")";
+            case Expr.Row row -> "ROW(" + joined(row.fields(), ", ") + ")";
             case Expr.RowCompare compare -> rowCompare(compare);
             case Expr.Subquery subquery -> subquery(subquery);
             case Expr.PendingAggregate pending -> aggregate(pending.call());
