@@ -13,7 +13,8 @@ import java.util.Set;
 /// A run that meets a newer row is *stale*. It goes on at its snapshot, only to lock all that it needs, and is then taken
 /// back. The next run finds those rows unchanged, however many writers there are.
 final class StatementRuns {
-    /// Rows that are new to a run can make it stale too. After so many runs they are left out.
+    /// Rows that are new to a run can make it stale too. After so many runs, an UPDATE or DELETE with immutable
+    /// conditions leaves them out, since it would never end beside writers that insert rows and then change them.
     private static final int RUNS_WITH_NEW_ROWS = 2;
 
     /// The classes of errors that outdated rows do not cause.

@@ -1,7 +1,6 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.exec.dml.AfterEvents;
 import io.quorate.sql.exec.dml.ChangeOperator;
@@ -29,6 +28,7 @@ final class RootExecution implements Execution {
     /// Null unless this is a [PointQuery].
     private final PlanNode.@Nullable IndexScan scan;
 
+    private final PlanNode plan;
     private final Operator root;
     // The same, but for its being measured.
     private final Operator plain;
@@ -41,7 +41,7 @@ final class RootExecution implements Execution {
     RootExecution(PlanNode plan, PlanNode.@Nullable IndexScan pointScan, Run run) {
         this.scan = pointScan;
         this.run = run;
-        run.noteRoot(plan);
+        this.plan = plan;
         this.frame = Frame.ofStatement(run);
         this.root = frame.operator(plan);
         this.plain = MeasuredOperator.unwrap(root);
@@ -96,7 +96,7 @@ final class RootExecution implements Execution {
 
     @Override
     public long estimatedRows() {
-        return (long) Check.present(run.root(), "it runs a whole plan").rows();
+        return (long) plan.rows();
     }
 
     @Override

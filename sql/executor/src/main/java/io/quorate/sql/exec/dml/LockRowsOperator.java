@@ -129,9 +129,7 @@ public final class LockRowsOperator implements Operator {
         for (@Nullable Object[] row : batch) {
             if (!(row[target.keySlot()] instanceof ByteSlice key)) {
                 candidates.add(row);
-            } else if (!transaction.isWrittenByNested(key)
-                    && !(transaction.mayLeaveOut(key, target.mode())
-                            && PlainScans.returnsAllOf(frame.run().root(), node))) {
+            } else if (!transaction.isWrittenByNested(key)) {
                 candidates.add(row);
                 keys.add(key);
             }

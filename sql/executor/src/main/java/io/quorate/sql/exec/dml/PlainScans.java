@@ -4,37 +4,36 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Recognizes plans that choose each row of one table by its own values. When such a statement runs again, it may keep to
-/// the rows that an earlier run chose and locked, as PostgreSQL does.
+/// Recognizes plans that only scan and filter one table.
 final class PlainScans {
     private PlainScans() {}
 
-    static boolean isPlain(PlanNode node) {
+    /// Whether the plan is such a scan, and each row's own values decide whether it passes, at any snapshot. A user's function
+    /// may read tables even if it is declared IMMUTABLE.
+    static boolean isImmutable(PlanNode node) {
+        return hasOnly(node, each -> Exprs.isImmutable(each) && !Exprs.callsRoutine(each));
+    }
+
+    /// Whether the plan is such a scan, without a subquery or volatile function in its conditions.
+    static boolean isStable(PlanNode node) {
+        return hasOnly(node, each -> !Exprs.containsSubquery(each) && !Exprs.isVolatile(each));
+    }
+
+    private static boolean hasOnly(PlanNode node, Predicate<Expr> isAllowed) {
         return switch (node) {
-            case PlanNode.TableScan scan -> isFixed(scan.filter());
+            case PlanNode.TableScan scan -> allows(isAllowed, scan.filter());
             case PlanNode.IndexScan scan ->
-                    isFixed(scan.filter())
-                            && scan.access().conditions().stream().allMatch(PlainScans::isFixed);
-            case PlanNode.Project _, PlanNode.Sort _ -> isPlain(node.inputs().getFirst());
+                    allows(isAllowed, scan.filter())
+                            && scan.access().conditions().stream().allMatch(isAllowed);
+            case PlanNode.Project project -> hasOnly(project.input(), isAllowed);
             default -> false;
         };
     }
 
-    /// Whether a query returns all rows of a plain scan that the node locks, so that none takes another's place.
-    @SuppressWarnings("ReferenceEquality")
-    static boolean returnsAllOf(@Nullable PlanNode root, PlanNode.LockRows node) {
-        return root instanceof PlanNode.Project project
-                ? returnsAllOf(project.input(), node)
-                : root == node && isPlain(node.input());
-    }
-
-    private static boolean isFixed(@Nullable Scalar filter) {
-        return filter == null || isFixed(filter.expr());
-    }
-
-    private static boolean isFixed(Expr condition) {
-        return !Exprs.containsSubquery(condition) && !Exprs.isVolatile(condition);
+    private static boolean allows(Predicate<Expr> isAllowed, @Nullable Scalar filter) {
+        return filter == null || isAllowed.test(filter.expr());
     }
 }

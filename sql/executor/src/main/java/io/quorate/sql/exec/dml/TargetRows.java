@@ -58,7 +58,7 @@ final class TargetRows implements AutoCloseable {
                         && frame.context().transaction().isOptimistic()
                         && !frame.run().hasSeveralChanges()
                 ? new TargetRows(keySlot, frame.run().workspace(), frame.run().hold(input))
-                : read(input, keySlot, mode, PlainScans.isPlain(plan), frame);
+                : read(input, keySlot, mode, PlainScans.isImmutable(plan), frame);
     }
 
     /// Whether rows may be written while the plan is still read: it meets each once, in its table, and none has to be locked.
@@ -70,7 +70,7 @@ final class TargetRows implements AutoCloseable {
                 && frame.context().transaction().isOptimistic()
                 && !frame.run().hasSeveralChanges()
                 && !frame.run().callsVolatileRoutine()
-                && PlainScans.isPlain(plan);
+                && PlainScans.isStable(plan);
     }
 
     /// Hands over each row once, locked. Where a volatile function chooses the rows, each is read after the action on the
@@ -127,7 +127,13 @@ final class TargetRows implements AutoCloseable {
         return frame.context()
                 .transaction()
                 .beforeStatement(() ->
-                        lockAll(found, keySlot, mode, PlainScans.isPlain(plan), frame, onFirst));
+                        lockAll(
+                                found,
+                                keySlot,
+                                mode,
+                                PlainScans.isImmutable(plan),
+                                frame,
+                                onFirst));
     }
 
     /// Locks a row after the statement has written others. False if it is gone.

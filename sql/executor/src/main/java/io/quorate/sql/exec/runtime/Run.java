@@ -25,8 +25,6 @@ public final class Run {
 
     private boolean mayStopEarly;
 
-    private @Nullable PlanNode root;
-
     /// @param checks shared by the runs that make up one statement
     public Run(
             ExecutionContext context,
@@ -103,15 +101,6 @@ public final class Run {
         if (several != null) {
             several.finish();
         }
-    }
-
-    public void noteRoot(PlanNode plan) {
-        root = plan;
-    }
-
-    /// Null unless the run is that of a whole plan.
-    public @Nullable PlanNode root() {
-        return root;
     }
 
     public void noteMayStopEarly() {

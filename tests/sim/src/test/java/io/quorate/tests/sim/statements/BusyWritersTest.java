@@ -93,13 +93,40 @@ class BusyWritersTest {
         List<String> statements =
                 List.of(
                         "UPDATE t SET n = 1 WHERE id < 0 RETURNING m",
-                        "SELECT m FROM t WHERE id < 0 FOR UPDATE");
+                        "DELETE FROM t WHERE id < 0 RETURNING m");
         for (String statement : statements) {
             Promise<String> result = besideNewRows(statement, "m = 1");
             assertThat(cluster.promptly(result)).as(statement).isEqualTo("1 1");
             a.run("COMMIT");
             holder.run("ROLLBACK; DELETE FROM t WHERE id < 0");
         }
+    }
+
+    @Test
+    void aLockingQueryLeavesOutNoRow() {
+        Promise<String> result = besideNewRows("SELECT m FROM t WHERE id < 0 FOR UPDATE", "m = 1");
+        holder.run("COMMIT");
+        assertThat(cluster.promptly(result)).isEqualTo("1 1 1");
+    }
+
+    @Test
+    void aBulkUpdateEndsBesideWritersThatInsertRowsAndChangeThem() {
+
+        for (int writer = 1; writer <= 6; writer++) {
+            int first = writer * 100_000;
+            write(i ->
+                    """
+                    BEGIN; \
+                    UPDATE t SET m = 1 WHERE id = (SELECT id FROM t WHERE id = %1$d FOR UPDATE SKIP LOCKED); \
+                    INSERT INTO t VALUES (%1$d + 1); \
+                    COMMIT\
+                    """
+                            .formatted(first + i));
+        }
+        assertThat(inFewRuns("UPDATE t SET n = (%s)::int WHERE m >= 0".formatted(COUNTED)))
+                .isEmpty();
+        stopWriters();
+        assertThat(a.query("SELECT min(n) FROM t WHERE id <= " + ROWS)).isEqualTo("1");
     }
 
     @Test
