@@ -3,7 +3,9 @@ package io.quorate.sql.bind.query;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.DeclaredType;
+import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
@@ -21,6 +23,8 @@ import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.function.Implementation;
+import io.quorate.sql.function.Volatility;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -29,17 +33,21 @@ import io.quorate.sql.parse.ast.With;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.Derivation;
+import io.quorate.sql.type.encoding.TypmodCoercion;
+import io.quorate.sql.type.value.Datums;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds WITH: each table once, then either put in the place of its only use, or computed once.
 public final class CommonTables {
+    private static final int WITHOUT_ROUNDING_OID = -997_250;
 
     private record Bound(
             CommonTableDefinition definition, Rel rel, With.Materialization materialization) {}
@@ -334,7 +342,7 @@ public final class CommonTables {
         }
         Coercer coercer = new Coercer(binding);
         // PostgreSQL always requires equal modifiers. Older releases fitted the values instead if
-        // nothing else differed.
+        // nothing else differed, and that still works for values that need no rounding.
         boolean converts =
                 IntStream.range(0, columns.size())
                         .anyMatch(i -> {
@@ -346,29 +354,69 @@ public final class CommonTables {
                 expr -> {
                     SqlType wanted = columns.get(i).type();
                     SqlType overall = coercer.commonTypeOrNull(List.of(wanted, expr.type()));
+                    Supplier<QuorateException> mismatch =
+                            () ->
+                                    typeMismatch(
+                                            name,
+                                            i,
+                                            wanted,
+                                            overall == null ? expr.type() : overall,
+                                            position);
+                    boolean needsFit =
+                            wanted.typmod() >= 0 && wanted.typmod() != expr.type().typmod();
                     if (overall == null
-                            || (converts
-                                    && wanted.typmod() >= 0
-                                    && wanted.typmod() != expr.type().typmod())
+                            || (converts && needsFit)
                             || !(overall.sameTypeAs(wanted)
                                     || overall.sameTypeAs(SqlType.RECORD))) {
-                        throw Errors.error(
-                                        ErrorCode.DATATYPE_MISMATCH,
-                                        "recursive query \""
-                                                + name
-                                                + "\" column "
-                                                + (i + 1)
-                                                + " has type "
-                                                + wanted.format()
-                                                + " in non-recursive term but type "
-                                                + (overall == null ? expr.type() : overall).format()
-                                                + " overall",
-                                        position)
-                                .withHint(
-                                        "Cast the output of the non-recursive term to the correct type.");
+                        throw mismatch.get();
                     }
-                    return coercer.toCommon(expr, wanted, "UNION", position);
+                    return needsFit && !wanted.kind().isString()
+                            ? withoutRounding(
+                                    coercer.toCommon(
+                                            expr, wanted.withTypmod(-1), "UNION", position),
+                                    wanted,
+                                    mismatch)
+                            : coercer.toCommon(expr, wanted, "UNION", position);
                 });
+    }
+
+    /// Fits a value to the modifier of its type, and fails where that would change it.
+    private static Expr withoutRounding(
+            Expr value, SqlType wanted, Supplier<QuorateException> mismatch) {
+        Implementation fit =
+                (_, arguments) -> {
+                    Object given = arguments[0];
+                    if (given == null) {
+                        return null;
+                    }
+                    Object fitted = TypmodCoercion.coerceToTypmod(wanted, given, false);
+                    if (Datums.compare(wanted, given, fitted) != 0) {
+                        throw mismatch.get();
+                    }
+                    return fitted;
+                };
+        return new Expr.Call(
+                new Callee(
+                        WITHOUT_ROUNDING_OID,
+                        "without_rounding",
+                        null,
+                        List.of(value.type()),
+                        wanted,
+                        true,
+                        false,
+                        Volatility.IMMUTABLE,
+                        fit),
+                List.of(value));
+    }
+
+    private static QuorateException typeMismatch(
+            String name, int column, SqlType first, SqlType overall, int position) {
+        return Errors.error(
+                        ErrorCode.DATATYPE_MISMATCH,
+                        "recursive query \"%s\" column %d has type %s in non-recursive term but type %s overall"
+                                .formatted(name, column + 1, first.format(), overall.format()),
+                        position)
+                .withHint("Cast the output of the non-recursive term to the correct type.");
     }
 
     private static List<OutputColumn> named(
