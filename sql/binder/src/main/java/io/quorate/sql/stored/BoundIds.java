@@ -1,7 +1,5 @@
 package io.quorate.sql.stored;
 
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.Schema;
@@ -14,10 +12,15 @@ import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypedDatum;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Replaces the object ids in bound SQL, for the copy of a database.
 public final class BoundIds {
@@ -108,18 +111,38 @@ public final class BoundIds {
 
     private BoundSql.Value replace(BoundSql.Value value) {
         Expr.Constant constant = BoundForms.constant(value, schema);
-        boolean isRoutine =
-                constant.type().sameTypeAs(SqlType.REGPROC)
-                        || constant.type().sameTypeAs(SqlType.REGPROCEDURE);
-        if (!isRoutine && !holdsIds(constant.type())) {
+        if (!holdsIds(constant.type())) {
             return new BoundSql.Value(id(value.typeOid()), value.typmod(), value.data());
         }
-        if (constant.value() instanceof Long oid) {
-            return BoundSql.Value.of(constant.type(), ids.applyAsLong(oid));
+        Object replaced = Objects.requireNonNull(replaceIds(constant.type(), constant.value()));
+        return new BoundSql.Value(
+                id(value.typeOid()),
+                value.typmod(),
+                BoundSql.Value.of(constant.type(), replaced).data());
+    }
+
+    private @Nullable Object replaceIds(SqlType type, @Nullable Object value) {
+        if (value == null || !holdsIds(type)) {
+            return value;
         }
-        throw new QuorateException(
-                ErrorCode.FEATURE_NOT_SUPPORTED,
-                "cannot copy a definition with a constant of type " + constant.type().format());
+        if (value instanceof SqlArray array) {
+            @Nullable Object[] elements = array.toArray();
+            for (int i = 0; i < elements.length; i++) {
+                elements[i] = replaceIds(Objects.requireNonNull(type.element()), elements[i]);
+            }
+            return array.withElements(array.elementType(), elements);
+        }
+        if (value instanceof List<?> record) {
+            return record.stream()
+                    .map(TypedDatum.class::cast)
+                    .map(field ->
+                            new TypedDatum(
+                                    field.name(),
+                                    field.type(),
+                                    replaceIds(field.type(), field.value())))
+                    .toList();
+        }
+        return ids.applyAsLong((Long) value);
     }
 
     private int id(int old) {
