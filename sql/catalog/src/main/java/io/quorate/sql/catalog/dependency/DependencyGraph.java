@@ -214,7 +214,8 @@ public final class DependencyGraph {
                 isConstraint ? CommentTarget.CONSTRAINT : CommentTarget.RELATION, oid, 0);
     }
 
-    private static List<CommentTarget> columns(Reference.Columns target, TableDescriptor table) {
+    /// The columns of its own table that an expression uses.
+    public static List<CommentTarget> columns(Reference.Columns target, TableDescriptor table) {
         List<CommentTarget> columns = new ArrayList<>();
         Trees.walk(
                 Parser.parseExpression(target.expression()),

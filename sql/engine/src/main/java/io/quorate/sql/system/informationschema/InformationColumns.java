@@ -10,10 +10,13 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
+import io.quorate.sql.catalog.dependency.DependencyGraph;
 import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RelationColumn;
+import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.system.pgcatalog.CollationFamily;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.Definitions;
@@ -21,6 +24,7 @@ import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.type.DeclaredSize;
 import io.quorate.sql.type.SqlType;
+import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +43,8 @@ public final class InformationColumns {
         contents.ofSchema(INFORMATION_SCHEMA, "attributes", InformationColumns::attributes);
         contents.ofSchema(
                 INFORMATION_SCHEMA, "column_domain_usage", InformationColumns::domainColumns);
+        contents.ofSchema(
+                INFORMATION_SCHEMA, "column_column_usage", InformationColumns::generationInputs);
     }
 
     private void columns(Schema schema, Definitions definitions, RowSet rows) {
@@ -163,6 +169,31 @@ public final class InformationColumns {
                     setDomainArray(row, schema, declared, "attribute_udt");
                     CollationFamily.setName(
                             row, composite.collationOf(field.number(), schema), schema);
+                }
+            }
+        }
+    }
+
+    private static void generationInputs(Schema schema, RowSet rows) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
+            for (ColumnDescriptor column : table.visibleColumns()) {
+                String sql = column.defaultSql();
+                if (!column.isGenerated() || sql == null) {
+                    continue;
+                }
+                for (CommentTarget input :
+                        new LinkedHashSet<>(
+                                DependencyGraph.columns(
+                                        new Reference.Columns(sql, false), table))) {
+                    rows.row()
+                            .visibleTo(Readers.owners(table))
+                            .setDatabase("table_catalog")
+                            .set("table_schema", table.schema())
+                            .set("table_name", table.name())
+                            .set(
+                                    "column_name",
+                                    table.columns().get(table.positionOf(input.subId())).name())
+                            .set("dependent_column", column.name());
                 }
             }
         }
