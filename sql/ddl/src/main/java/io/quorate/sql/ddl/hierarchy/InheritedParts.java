@@ -51,7 +51,7 @@ final class InheritedParts {
     void giveKeys(TableDescriptor parent, TableDescriptor partition) {
         for (IndexDescriptor index : parent.indexes()) {
             if (!index.columnIds().isEmpty() && index.state() != IndexDescriptor.State.DROPPING) {
-                giveIndex(index, parent, partition);
+                giveIndex(index, parent, partition, true);
             }
         }
         parent.foreignKeys().forEach(key -> giveForeignKey(key, parent, partition));
@@ -71,7 +71,7 @@ final class InheritedParts {
             }
             for (IndexDescriptor index : table.indexes()) {
                 if (!index.columnIds().isEmpty() && before.index(index.oid()) == null) {
-                    giveIndex(index, table, child);
+                    giveIndex(index, table, child, false);
                 }
             }
             for (ForeignKeyDescriptor key : table.foreignKeys()) {
@@ -151,23 +151,37 @@ final class InheritedParts {
                 .orElse(null);
     }
 
-    private void giveIndex(IndexDescriptor index, TableDescriptor parent, TableDescriptor found) {
+    private void giveIndex(
+            IndexDescriptor index,
+            TableDescriptor parent,
+            TableDescriptor found,
+            boolean mustBeComplete) {
         TableDescriptor partition = current(found);
-        if (!adoptIndex(index, parent, partition)) {
+        if (!adoptIndex(index, parent, partition, mustBeComplete)) {
             IndexDescriptor copy = copyIndex(index, parent, partition, false);
-            childrenOf(partition).forEach(below -> giveIndex(copy, current(partition), below));
+            childrenOf(partition)
+                    .forEach(below -> giveIndex(copy, current(partition), below, mustBeComplete));
         }
     }
 
     /// False if the partition has no index like the parent's.
-    boolean adoptIndex(IndexDescriptor index, TableDescriptor parent, TableDescriptor partition) {
+    ///
+    /// @param mustBeComplete false to adopt also an index that some partitions below still lack, which leaves the parent's
+    ///     invalid until they have it
+    boolean adoptIndex(
+            IndexDescriptor index,
+            TableDescriptor parent,
+            TableDescriptor partition,
+            boolean mustBeComplete) {
         if (Hierarchy.copyOf(index.oid(), partition) != null) {
             return true;
         }
         for (IndexDescriptor own : partition.indexes()) {
             if (partition.inheritance().originOf(own.oid()) == 0
                     && serves(own, partition, index, parent)
-                    && Hierarchy.isComplete(own, partition, changes.known())) {
+                    && (mustBeComplete
+                            ? Hierarchy.isComplete(own, partition, changes.known())
+                            : own.isValid())) {
                 link(partition, own.oid(), index.oid());
                 return true;
             }

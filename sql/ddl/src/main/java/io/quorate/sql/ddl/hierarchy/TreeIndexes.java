@@ -66,7 +66,7 @@ public final class TreeIndexes {
             return null;
         }
         changes.lockAgainstChanges(partition);
-        return parts.adoptIndex(index, parent, partition)
+        return parts.adoptIndex(index, parent, partition, true)
                 ? null
                 : new Target(partitionOid, parts.copyIndex(index, parent, partition, true));
     }
