@@ -275,6 +275,11 @@ public final class Binder {
         return new ConversionBinder(binding(context)).bind(before, after, using);
     }
 
+    /// Binds a conversion that copies the rows of a table and checks all their validated constraints.
+    public BoundConversion revalidation(TableDescriptor table, BindContext context) {
+        return new ConversionBinder(binding(context)).revalidation(table);
+    }
+
     /// Throws 42804 where the default of a column has no way into its new type.
     public void checkDefault(ColumnDescriptor old, ColumnDescriptor column, BindContext context) {
         new ConversionBinder(binding(context)).checkDefault(old, column);

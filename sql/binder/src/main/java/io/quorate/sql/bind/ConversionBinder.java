@@ -42,6 +42,32 @@ final class ConversionBinder {
         for (ColumnDescriptor column : after.columns()) {
             columns.add(value(column, before, using));
         }
+        return withConstraints(before, after, columns);
+    }
+
+    /// See [Binder#revalidation].
+    BoundConversion revalidation(TableDescriptor table) {
+        Domains stored = Domains.ofStoredValues(binding);
+        List<Expr> columns = new ArrayList<>();
+        for (ColumnDescriptor column : table.columns()) {
+            columns.add(
+                    column.isHidden() && column.isGenerated()
+                            ? Expr.Constant.nullOf(column.type())
+                            : stored.checked(
+                                    new Expr.ColumnRef(columns.size(), column.type()), column));
+        }
+        // A generated column would otherwise be checked again, as a new value.
+        TableDescriptor plain =
+                table.withColumns(
+                        table.columns().stream()
+                                .map(column -> column.isGenerated() ? column.withDomain(0) : column)
+                                .toList(),
+                        table.nextColumnId());
+        return withConstraints(table, plain, columns);
+    }
+
+    private BoundConversion withConstraints(
+            TableDescriptor before, TableDescriptor after, List<Expr> columns) {
         // Existing rows are exempt from NOT VALID constraints.
         List<CheckDescriptor> validated =
                 after.checks().stream().filter(CheckDescriptor::validated).toList();

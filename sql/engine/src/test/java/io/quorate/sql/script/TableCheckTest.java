@@ -121,6 +121,41 @@ final class TableCheckTest {
     }
 
     @Test
+    void listsAllRowsOfAConstraintThatChangedItsMeaning() {
+        Statements.run(
+                session,
+                """
+                CREATE FUNCTION ok(s text) RETURNS bool IMMUTABLE LANGUAGE sql AS 'SELECT true';
+                CREATE DOMAIN good AS text CHECK (ok(VALUE));
+                CREATE DOMAIN late AS good;
+                CREATE TYPE pair AS (s good, n int);
+                CREATE TABLE plain (id int PRIMARY KEY, s text CHECK (ok(s)));
+                CREATE TABLE nested (id int PRIMARY KEY, p pair);
+                CREATE TABLE mixed (id int PRIMARY KEY, s late, g late GENERATED ALWAYS AS ('g') STORED);
+                INSERT INTO plain SELECT n, CASE n % 2 WHEN 0 THEN 'äb' ELSE '-' END FROM generate_series(1, 300) n;
+                INSERT INTO nested SELECT id, (s, 1)::pair FROM plain;
+                INSERT INTO mixed SELECT * FROM plain;
+                ALTER DOMAIN late ADD CHECK (false) NOT VALID
+                """);
+        assertThat(answer("ADMIN CHECK TABLE plain, nested, mixed")).isEqualTo("ADMIN CHECK TABLE");
+        Statements.run(
+                session,
+                """
+                CREATE OR REPLACE FUNCTION ok(s text) RETURNS bool IMMUTABLE LANGUAGE sql
+                    AS $$ SELECT s COLLATE "de-x-icu" !~ '^\\wb' $$
+                """);
+        assertThat(List.of("plain", "nested", "mixed"))
+                .allSatisfy(table ->
+                        assertThat(answer("ADMIN CHECK TABLE " + table))
+                                .contains(
+                                        "ERROR XX001",
+                                        "(id)=(2)",
+                                        "(id)=(200)",
+                                        "first 100 of 150 rows")
+                                .doesNotContain("(id)=(1)", "(id)=(202)"));
+    }
+
+    @Test
     void findsARowOutsideItsPartition() {
         Statements.run(
                 session,

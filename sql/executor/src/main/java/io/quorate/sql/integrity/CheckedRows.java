@@ -64,10 +64,10 @@ record CheckedRows(
         try {
             return revalidation.apply(stored.values());
         } catch (QuorateException error) {
-            // Only data exceptions and constraint violations are about the row; a cancellation is
-            // not.
+            // Data exceptions, constraint violations and a routine's RAISE are about the row. A
+            // cancellation is not.
             String state = error.code().sqlState();
-            if (state.startsWith("22") || state.startsWith("23")) {
+            if (state.startsWith("22") || state.startsWith("23") || state.startsWith("P0")) {
                 throw corrupt(error.message(), stored).withObject(error.object());
             }
             throw error;

@@ -1,7 +1,9 @@
 package io.quorate.sql.integrity;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.catalog.Schema;
@@ -41,7 +43,8 @@ public final class TableCheck {
         this.format = format;
     }
 
-    /// Throws at the first inconsistency: XX001 for a row or constraint, XX002 for an index.
+    /// Throws at the first inconsistency: XX001 for a row or constraint, XX002 for an index. If that is a row
+    /// which is wrong in itself, the error lists the other such rows too.
     ///
     /// @param revalidation copies a row and recomputes its generated and hidden columns; throws if it
     ///     violates NOT NULL, a CHECK, a domain or the partition bounds
@@ -58,15 +61,28 @@ public final class TableCheck {
                         .map(key -> new ForeignKeyCheck(rows, key, schema, partitions))
                         .toList();
         Lookups lookups = new Lookups(transaction);
+        BadRows bad = new BadRows();
         try (Transaction.RowCursor cursor =
                 transaction.scan(Keys.ofIndex(table, table.primary()), false, 0)) {
             for (KeyValue stored = cursor.next(); stored != null; stored = cursor.next()) {
                 Cancellation.step();
-                CheckedRows.Row row = rows.read(stored.key(), stored.value());
-                indexes.forEach(index -> index.expectEntry(row, lookups));
-                foreignKeys.forEach(key -> key.expectReferenced(row, lookups));
+                CheckedRows.Row row;
+                try {
+                    row = rows.read(stored.key(), stored.value());
+                } catch (QuorateException error) {
+                    if (error.code() != ErrorCode.DATA_CORRUPTED) {
+                        throw error;
+                    }
+                    bad.add(error);
+                    continue;
+                }
+                if (bad.isEmpty()) {
+                    indexes.forEach(index -> index.expectEntry(row, lookups));
+                    foreignKeys.forEach(key -> key.expectReferenced(row, lookups));
+                }
             }
         }
+        bad.throwIfAny();
         lookups.flush();
         indexes.forEach(IndexCheck::finish);
         table.exclusions().forEach(index -> checkExclusion(rows, index, revalidation));

@@ -43,13 +43,24 @@ public final class Domains {
                     "jsonb_populate_recordset");
 
     private final Binding binding;
+    private final boolean skipsNotValid;
 
     /// Bound once for all rows of a statement.
     private final IdentityHashMap<DomainType, List<BoundCheck>> boundChecks =
             new IdentityHashMap<>(2);
 
     public Domains(Binding binding) {
+        this(binding, false);
+    }
+
+    private Domains(Binding binding, boolean skipsNotValid) {
         this.binding = binding;
+        this.skipsNotValid = skipsNotValid;
+    }
+
+    /// For stored values, which are exempt from NOT VALID constraints.
+    public static Domains ofStoredValues(Binding binding) {
+        return new Domains(binding, true);
     }
 
     /// Whether it calls a function that reads the fields of a row from text, without regard to their domains.
@@ -196,6 +207,7 @@ public final class Domains {
 
     private List<BoundCheck> checksOf(DomainType domain) {
         List<CheckDescriptor> sorted = new ArrayList<>(domain.checks());
+        sorted.removeIf(check -> skipsNotValid && !check.validated());
         sorted.sort(Comparator.comparing(CheckDescriptor::name));
         List<BoundCheck> checks = new ArrayList<>();
         for (CheckDescriptor check : sorted) {

@@ -5,13 +5,10 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
-import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.part.CheckDescriptor;
-import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
@@ -29,8 +26,6 @@ import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.state.SessionScope;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// ADMIN CHECK TABLE and REINDEX. A partitioned table stands for its partitions, and a partition in shared storage for
@@ -120,27 +115,9 @@ final class IntegrityStatements {
                 schema);
     }
 
-    /// Converting rows from the table without its domains evaluates all constraints on a single row.
     private RowConversion revalidation(TableDescriptor table, Schema schema) {
-        TableDescriptor plain =
-                table.withColumns(
-                        table.columns().stream()
-                                .map(column ->
-                                        isNotValid(column, schema) ? column : column.withDomain(0))
-                                .toList(),
-                        table.nextColumnId());
         BindContext context = new BindContext(schema, session.searchPath(), session.format());
-        return new RowConversion(
-                planner.conversion(binder.conversion(plain, table, Map.of(), context)));
-    }
-
-    /// Whether stored values may violate a domain of the column.
-    private static boolean isNotValid(ColumnDescriptor column, Schema schema) {
-        return !Stream.concat(
-                        DeclaredDomains.ofWhole(column.domain(), schema).stream(),
-                        DeclaredDomains.ofParts(column.type(), column.domain(), schema).stream())
-                .flatMap(each -> each.checks().stream())
-                .allMatch(CheckDescriptor::validated);
+        return new RowConversion(planner.conversion(binder.revalidation(table, context)));
     }
 
     /// Returns the command tag.
