@@ -131,6 +131,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # Fails until the node's replicas have caught up, which holds back updates and evictions of the other pods.
           readinessProbe:
             httpGet: {path: /health/ready, port: http}
             periodSeconds: 5

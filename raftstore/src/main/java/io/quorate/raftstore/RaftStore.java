@@ -428,6 +428,13 @@ public final class RaftStore implements Closeable {
         return placing == null ? List.of() : placing.health();
     }
 
+    /// Whether a group still waits for this store since it started, lost data or was cut off. An intact replica of a group without a
+    /// live majority does not count, because it cannot catch up. Asks the other members until the store has caught up. Not a stable API.
+    public boolean isCatchingUp() {
+        PlacementLoop placing = placement;
+        return placing == null || placing.isCatchingUp();
+    }
+
     /// The members' disks, pauses and links, as of the last heartbeats. Never blocks; empty before [#place]. Not a stable API.
     public ClusterHealth clusterHealth() {
         return monitor.view();

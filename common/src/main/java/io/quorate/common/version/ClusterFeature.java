@@ -94,6 +94,7 @@ public enum ClusterFeature {
     SESSION_ENCRYPTION(4, "a report on the encryption of sessions"),
     LARGE_OBJECTS(4, "a large object"),
     DISABLED_FOREIGN_KEYS(4, "a disabled foreign key"),
+    EXPECTED_VOTES(5, "a list of the groups that count on a node"),
     ;
 
     private final int since;

@@ -34,6 +34,7 @@ public final class NodeMonitor implements AutoCloseable {
     private final @Nullable ClusterClock clock;
     private final BooleanSupplier servesClients;
     private final BooleanSupplier isDraining;
+    private final BooleanSupplier isCatchingUp;
     private final BooleanSupplier leadsOracle;
     private final EventWatch events;
     private final CommitProbe probe;
@@ -49,6 +50,7 @@ public final class NodeMonitor implements AutoCloseable {
             @Nullable ClusterClock clock,
             BooleanSupplier servesClients,
             BooleanSupplier isDraining,
+            BooleanSupplier isCatchingUp,
             BooleanSupplier leadsOracle) {
         this.env = env;
         this.sql = sql;
@@ -56,6 +58,7 @@ public final class NodeMonitor implements AutoCloseable {
         this.clock = clock;
         this.servesClients = servesClients;
         this.isDraining = isDraining;
+        this.isCatchingUp = isCatchingUp;
         this.leadsOracle = leadsOracle;
         events = new EventWatch(env, nodes, leadsOracle, this::checkCertificate);
         env.metrics().gauge("quorate_server_disk_free_bytes", env.disk()::freeBytes);
@@ -93,7 +96,8 @@ public final class NodeMonitor implements AutoCloseable {
         }
     }
 
-    /// Why clients should go elsewhere; null if the node accepts them and can commit. Waits at most two seconds.
+    /// Why the node is not ready; null if it accepts clients, can commit and has caught up, so that a service manager may stop the next one.
+    /// Waits a few seconds at most.
     public @Nullable String whyNotReady() {
         if (isDraining.getAsBoolean()) {
             return "the node is draining";
@@ -105,7 +109,7 @@ public final class NodeMonitor implements AutoCloseable {
         }
         String problem = whyNoCommits();
         if (problem == null) {
-            return null;
+            return isCatchingUp.getAsBoolean() ? "the node's replicas have not caught up" : null;
         }
         String causes = new Diagnosis(nodes.clusterHealth()).causes();
         return causes.isEmpty() ? problem : problem + "; " + causes;

@@ -236,6 +236,7 @@ public final class QuorateNode implements AutoCloseable {
                         ClusterClock.of(tso.meta()),
                         () -> pgServer.get() != null,
                         drain::isOn,
+                        raft::isCatchingUp,
                         this::leadsOracle);
         directory.subscribe(this::checkMembership);
         log.info("node started node={}", env.node());

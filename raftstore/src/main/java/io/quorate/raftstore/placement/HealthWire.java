@@ -3,6 +3,7 @@ package io.quorate.raftstore.placement;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Network;
+import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.NodeHealth.State;
@@ -23,6 +24,11 @@ final class HealthWire {
     /// Answers with those of the given groups that the node leads with a majority.
     static final Network.Service<List<GroupId>, List<GroupId>> LED =
             new Network.Service<>("store-leads", GROUPS, GROUPS);
+
+    /// Answers with the groups that count on the given node's vote, as far as the answering node's replicas know.
+    static final Network.Service<NodeId, List<GroupId>> EXPECTED_VOTES =
+            new Network.Service<>(
+                    "store-expected-votes", Codecs.versioned(1, NodeId.class), GROUPS);
 
     private HealthWire() {}
 

@@ -203,6 +203,11 @@ public final class PlacementLoop {
         return survey.health();
     }
 
+    /// As [io.quorate.raftstore.RaftStore#isCatchingUp].
+    public boolean isCatchingUp() {
+        return survey.isCatchingUp();
+    }
+
     /// Tells the other stores of this one's state now, and not with the next heartbeat.
     public void announce() {
         heartbeats.announce();

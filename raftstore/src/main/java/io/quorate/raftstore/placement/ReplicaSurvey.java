@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ import org.slf4j.LoggerFactory;
 /// Only a leader knows how far a follower lags, so a recovering node asks all others whether it lags in a group that they
 /// lead. Once none says so it counts as caught up, until it loses data or is cut off: the brief lags of splits and
 /// elections do not make its state flap.
+///
+/// A leader may be missing, or not know yet that a follower has lost its disk. So the node also checks that it votes in every group
+/// in which any other replica counts on it.
 final class ReplicaSurvey {
     private static final Logger log = LoggerFactory.getLogger(ReplicaSurvey.class);
 
@@ -71,12 +75,12 @@ final class ReplicaSurvey {
     private volatile int underReplicated;
     private volatile int leaderless;
     private volatile int roundsToWait;
+    private volatile boolean wasCutOff;
 
     // Owned by the thread that calls round().
     private long rounds;
     private long lossesSeen;
     private boolean isRebuilding;
-    private boolean wasCutOff;
 
     /// @param nodes the members as heartbeats show them
     ReplicaSurvey(
@@ -98,6 +102,7 @@ final class ReplicaSurvey {
         env.metrics().gauge("quorate_raftstore_unavailable_groups", () -> leaderless);
         env.network().serve(HealthWire.HEALTH, this::answer);
         env.network().serve(HealthWire.LED, (_, groups) -> ledHere(groups));
+        env.network().serve(HealthWire.EXPECTED_VOTES, (_, node) -> groupsCountingOn(node));
     }
 
     /// While a majority answers, unavailable groups are checked again: a healthy group has no leader for a moment during
@@ -202,10 +207,11 @@ final class ReplicaSurvey {
     /// An idle group sends nothing, so it may still name a leader that has lost its majority.
     private static boolean isAvailable(GroupStatus status, Set<NodeId> live) {
         NodeId leader = status.leader();
-        return leader != null
-                && live.contains(leader)
-                && 2 * status.voters().stream().filter(live::contains).count()
-                        > status.voters().size();
+        return leader != null && live.contains(leader) && hasMajority(status.voters(), live);
+    }
+
+    private static boolean hasMajority(List<NodeId> voters, Set<NodeId> live) {
+        return 2 * voters.stream().filter(live::contains).count() > voters.size();
     }
 
     private Set<NodeId> liveNodes() {
@@ -213,6 +219,17 @@ final class ReplicaSurvey {
                 .filter(member -> member.liveness() == NodeStatus.Liveness.LIVE)
                 .map(member -> member.node().id())
                 .collect(Collectors.toSet());
+    }
+
+    /// See [io.quorate.raftstore.RaftStore#isCatchingUp].
+    boolean isCatchingUp() {
+        if (!wasCutOff && recovered.get() == setbacks.get()) {
+            return false;
+        }
+        Set<NodeId> live = liveNodes();
+        return roundsToWait > 0
+                || !lagsNowhere(replica ->
+                        replica.voters().isEmpty() || hasMajority(replica.voters(), live));
     }
 
     void round() {
@@ -304,21 +321,61 @@ final class ReplicaSurvey {
 
     private boolean hasCaughtUp() {
         long setback = setbacks.get();
-        if (recovered.get() < setback && roundsToWait == 0 && lagsNowhere()) {
+        if (recovered.get() < setback && roundsToWait == 0 && lagsNowhere(_ -> true)) {
             recovered.accumulateAndGet(setback, Math::max);
         }
         return recovered.get() == setbacks.get();
     }
 
-    private boolean lagsNowhere() {
+    /// @param counts selects the local replicas that must not be behind
+    private boolean lagsNowhere(Predicate<ReplicaProgress> counts) {
         List<NodeStatus> members = nodes.get();
         List<ReplicaProgress> replicas = store.progress();
-        if (!seesMajority(members) || replicas.stream().anyMatch(ReplicaProgress::isBehind)) {
+        if (!seesMajority(members)
+                || replicas.stream().filter(counts).anyMatch(ReplicaProgress::isBehind)) {
             return false;
         }
         Map<NodeId, Answer> answers = ask(members, new Question(false), LAG_TIMEOUT_NANOS);
         return answers.size() == members.stream().filter(ReplicaSurvey::isAsked).count()
-                && answers.values().stream().noneMatch(Answer::callerLags);
+                && answers.values().stream().noneMatch(Answer::callerLags)
+                && votesWhereExpected(members);
+    }
+
+    private boolean votesWhereExpected(List<NodeStatus> members) {
+        List<NodeId> asked =
+                members.stream()
+                        .filter(ReplicaSurvey::isAsked)
+                        .map(NodeStatus::node)
+                        .filter(node ->
+                                ClusterFeature.EXPECTED_VOTES.isSupportedBy(node.versions()))
+                        .map(NodeRecord::id)
+                        .filter(id -> !id.equals(env.node()))
+                        .toList();
+        Map<NodeId, List<GroupId>> expected =
+                new Broadcast<>(env, HealthWire.EXPECTED_VOTES, LAG_TIMEOUT_NANOS)
+                        .ask(asked, env.node());
+        return expected.size() == asked.size()
+                && expected.values().stream().flatMap(List::stream).allMatch(this::votesIn);
+    }
+
+    private boolean votesIn(GroupId id) {
+        LocalGroup group = store.group(id);
+        return group != null && group.status().voters().contains(env.node());
+    }
+
+    /// The groups that list the node as a voter, and those that lack a voter, because a node that lost a replica is removed from its group.
+    private List<GroupId> groupsCountingOn(NodeId node) {
+        int wanted =
+                Math.min(
+                        config.replicas(), directory.map().nodesIn(NodeRecord.State.ACTIVE).size());
+        List<GroupId> groups = new ArrayList<>();
+        for (LocalGroup group : store.groups()) {
+            List<NodeId> voters = group.status().voters();
+            if (voters.contains(env.node()) && (voters.contains(node) || voters.size() < wanted)) {
+                groups.add(group.id());
+            }
+        }
+        return groups;
     }
 
     private static boolean seesMajority(List<NodeStatus> members) {
