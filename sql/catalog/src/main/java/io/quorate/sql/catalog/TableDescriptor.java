@@ -23,7 +23,10 @@ import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -272,8 +275,44 @@ public record TableDescriptor(
     }
 
     /// @param newNextColumnId above every number that was ever used
+    /// Discards the statistics of columns whose values change their form.
     public TableDescriptor withColumns(List<ColumnDescriptor> newColumns, int newNextColumnId) {
-        return change().columns(newColumns).nextColumnId(newNextColumnId).build();
+        return change().columns(newColumns)
+                .nextColumnId(newNextColumnId)
+                .statistics(statistics == null ? null : statisticsFor(newColumns, statistics))
+                .build();
+    }
+
+    /// Returns the part of statistics gathered under this descriptor that is valid for a later version's columns.
+    public TableStatistics statisticsFor(List<ColumnDescriptor> later, TableStatistics gathered) {
+        Map<Integer, SqlType> types = new HashMap<>();
+        later.forEach(column -> types.put(column.id(), column.type()));
+        Set<Integer> valid = new HashSet<>();
+        for (ColumnDescriptor column : columns) {
+            if (haveSameForm(column.type(), types.get(column.id()))) {
+                valid.add(column.id());
+            }
+        }
+        return gathered.restrictedTo(valid::contains);
+    }
+
+    /// Whether two types differ at most in names and modifiers. A composite value in memory holds its fields by position.
+    private static boolean haveSameForm(SqlType type, @Nullable SqlType other) {
+        if (other == null
+                || !type.sameTypeAs(other)
+                || type.fields().size() != other.fields().size()) {
+            return false;
+        }
+        for (int i = 0; i < type.fields().size(); i++) {
+            SqlType.Field field = type.fields().get(i);
+            SqlType.Field counterpart = other.fields().get(i);
+            if (field.number() != counterpart.number()
+                    || !haveSameForm(field.type(), counterpart.type())) {
+                return false;
+            }
+        }
+        SqlType element = type.element();
+        return element == null || haveSameForm(element, other.element());
     }
 
     /// The table as it acts on rows that have values for these columns.

@@ -1,6 +1,7 @@
 package io.quorate.sql.catalog.statistics;
 
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// What ANALYZE found out about a table.
@@ -34,6 +35,15 @@ public record TableStatistics(
                                         List.of(),
                                         List.of()))
                         .toList());
+    }
+
+    /// Keeps the statistics of the columns whose ids pass the test.
+    public TableStatistics restrictedTo(IntPredicate isKept) {
+        return new TableStatistics(
+                rows,
+                madeMillis,
+                columns.stream().filter(each -> isKept.test(each.columnId())).toList(),
+                terms.stream().filter(each -> isKept.test(each.columnId())).toList());
     }
 
     public @Nullable ColumnStatistics column(int columnId) {

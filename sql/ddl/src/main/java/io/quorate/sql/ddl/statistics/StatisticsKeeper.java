@@ -102,11 +102,13 @@ public final class StatisticsKeeper implements JobSource {
             if (now != null
                     && !now.writesBlocked()
                     && now.primary().storage() == table.primary().storage()) {
+                // A column's type may have changed while the rows were sampled.
+                TableStatistics valid = table.statisticsFor(now.columns(), found);
                 change.put(
                         within(
                                 schemas.sizeOf(change.working()),
                                 now,
-                                merged(now, found, columnIds)));
+                                merged(now, valid, columnIds)));
             }
         });
     }
