@@ -23,6 +23,7 @@ import io.quorate.sql.routine.ParameterVariables;
 import io.quorate.sql.routine.SqlBodies;
 import io.quorate.sql.routine.TypedRoutine;
 import io.quorate.sql.stored.BoundSqlWriter;
+import io.quorate.sql.stored.BuiltInNames;
 import io.quorate.sql.stored.DefinitionVersions;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.stored.Normalizer;
@@ -110,7 +111,9 @@ public final class BodyBinder {
         List<Statement> shown = new ArrayList<>();
         for (StoredQuery stored : body.statements()) {
             if (body.isBound()) {
-                Statement tree = Parser.parseStatement(stored.sql());
+                Statement tree =
+                        new BuiltInNames(functions, context.schema(), context.searchPath())
+                                .qualifyHidden(Parser.parseStatement(stored.sql()));
                 shown.add(
                         deparser(resolve(tree, stored).resolution())
                                 .statement(tree, stored.sources(), routine));

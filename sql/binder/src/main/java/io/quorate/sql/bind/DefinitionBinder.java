@@ -42,6 +42,7 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.stored.BoundSqlWriter;
+import io.quorate.sql.stored.BuiltInNames;
 import io.quorate.sql.stored.DefinitionVersions;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.stored.ImplicitCasts;
@@ -175,6 +176,15 @@ public final class DefinitionBinder {
                                 new TableExpressions(binding).ofIndex(tree, isPredicate, table));
     }
 
+    /// Parses a stored expression so that its built-ins keep their meaning in a new definition.
+    public Expression parseStored(String stored) {
+        return builtInNames().qualifyHidden(Parser.parseExpression(stored));
+    }
+
+    public BuiltInNames builtInNames() {
+        return new BuiltInNames(functions, context.schema(), context.searchPath());
+    }
+
     /// The WHEN of a trigger.
     public String triggerCondition(Expression condition, TableDescriptor table) {
         return store(
@@ -189,7 +199,7 @@ public final class DefinitionBinder {
 
     /// A stored WHEN as users see it.
     public Expression deparseTriggerCondition(String stored, TableDescriptor table) {
-        Expression condition = Parser.parseExpression(stored);
+        Expression condition = parseStored(stored);
         Resolution resolution = new Resolution();
         TriggerConditions.bind(binding(resolution), condition, table);
         return (Expression)
@@ -263,6 +273,7 @@ public final class DefinitionBinder {
         if (!stored.isBound()) {
             return query;
         }
+        query = builtInNames().qualifyHidden(query);
         Resolution resolution = new Resolution();
         bind(binding(resolution).ofStored(stored), query);
         return deparser(resolution).query(query, stored.sources(), names);
@@ -272,7 +283,7 @@ public final class DefinitionBinder {
     ///
     /// @param table null for an expression of a domain
     public Expression deparse(String stored, @Nullable TableDescriptor table) {
-        Expression expression = Parser.parseExpression(stored);
+        Expression expression = parseStored(stored);
         Resolution resolution = new Resolution();
         if (table != null && !UnboundText.isMarked(stored)) {
             resolve(expression, table, resolution);

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.reference.BoundSql;
@@ -32,7 +33,6 @@ import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
-import io.quorate.sql.type.TypeNames;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
@@ -89,7 +89,12 @@ public final class Deparser {
                         new ColumnAliases(statement, sources, resolution, schema),
                         statement,
                         routine);
-        return (Statement) TextBodies.unqualified(visit(statement));
+        return (Statement) TextBodies.unqualified(visit(statement), this);
+    }
+
+    /// Whether a user's routine on the search path has this name.
+    boolean findsRoutine(String name) {
+        return !schema.findRoutines(null, name, searchPath).isEmpty();
     }
 
     /// An element of an index as error messages show it.
@@ -133,7 +138,8 @@ public final class Deparser {
     public static TypeName typeName(SqlType type, Schema schema, List<String> searchPath) {
         if (Types.builtIn(type.oid()) != null) {
             // Without quotes, bit means bit(1).
-            return Parser.parseType(type.format().replaceFirst("^bit(?=$|\\[)", "\"bit\""));
+            return BuiltInNames.qualified(
+                    Parser.parseType(type.format().replaceFirst("^bit(?=$|\\[)", "\"bit\"")));
         }
         TypeDescriptor element = schema.typeOfElements(type.oid());
         return userType(
@@ -151,7 +157,8 @@ public final class Deparser {
                             type.schema(),
                             type.name(),
                             type.equals(schema.findTypeOrRowType(null, type.name(), searchPath))
-                                    && TypeNames.resolve(type.name(), List.of()) == null);
+                                    && !LaterBuiltIns.meansBuiltInType(
+                                            type.name(), schema, searchPath));
         }
         return new TypeName(
                 name, List.of(), isArray ? List.of(TypeName.UNBOUNDED) : List.of(), null, false, 0);
@@ -286,7 +293,13 @@ public final class Deparser {
     }
 
     Expression castTo(Expression operand, SqlType type) {
-        return new Expression.Cast(operand, typeName(type, schema, searchPath), 0);
+        TypeName name = typeName(type, schema, searchPath);
+        return new Expression.Cast(
+                operand,
+                Types.builtIn(type.oid()) == null
+                        ? name
+                        : BuiltInNames.shown(name, schema, searchPath),
+                0);
     }
 
     private Expression cast(Expression.Cast cast) {
@@ -308,7 +321,8 @@ public final class Deparser {
                     operand, userType(oid, cast.type().isArray(), schema, searchPath), 0);
         }
         return value == null
-                ? new Expression.Cast(operand, cast.type(), 0)
+                ? new Expression.Cast(
+                        operand, BuiltInNames.shown(cast.type(), schema, searchPath), 0)
                 : castTo(
                         operand,
                         cast.type().modifiers().isEmpty() && cast.type().intervalFields() == null

@@ -176,15 +176,16 @@ public final class TextBodies {
 
     /// As users see it.
     public static Statement deparse(String text, Deparser deparser) {
-        return (Statement) unqualified(deparser.visit(Parser.parseStatement(text)));
+        return (Statement) unqualified(deparser.visit(Parser.parseStatement(text)), deparser);
     }
 
-    /// Without the `pg_catalog` that this form puts before built-in functions.
-    static Node unqualified(Node node) {
-        Node shown = Trees.mapChildren(node, TextBodies::unqualified);
+    /// Without the `pg_catalog` that this form puts before built-in functions, unless a user's routine has the name too.
+    static Node unqualified(Node node, Deparser deparser) {
+        Node shown = Trees.mapChildren(node, child -> unqualified(child, deparser));
         return shown instanceof Expression.FunctionCall call
                         && call.syntax() == Expression.FunctionCall.Syntax.CALL
                         && call.name().qualifier().equals(List.of(Schema.PG_CATALOG))
+                        && !deparser.findsRoutine(call.name().last())
                 ? BoundSqlWriter.renamed(call, new QualifiedName(List.of(call.name().last()), 0))
                 : shown;
     }

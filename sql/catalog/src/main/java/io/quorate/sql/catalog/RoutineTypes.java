@@ -84,7 +84,8 @@ public final class RoutineTypes {
     public static String format(long oid, Schema schema, List<String> searchPath) {
         SqlType builtIn = oid == TRIGGER.oid() ? TRIGGER : Types.builtIn((int) oid);
         if (builtIn != null) {
-            return builtIn.format().replace("bpchar", "character");
+            return (schema.hidesBuiltInType(builtIn, searchPath) ? Schema.PG_CATALOG + "." : "")
+                    + builtIn.format().replace("bpchar", "character");
         }
         TypeDescriptor element = schema.typeOfElements(oid);
         if (element != null) {
@@ -93,15 +94,16 @@ public final class RoutineTypes {
         TypeDescriptor type = schema.typeOrRowType(oid);
         if (type != null) {
             TypeDescriptor found = schema.findTypeOrRowType(null, type.name(), searchPath);
-            return name(type.schema(), type.name(), found != null && found.oid() == oid);
+            boolean isFree =
+                    Types.byName(type.name()) == null
+                            || schema.hidesBuiltInType(type.name(), searchPath);
+            return name(type.schema(), type.name(), isFree && found != null && found.oid() == oid);
         }
         return "???";
     }
 
     private static String name(String schema, String name, boolean isVisible) {
-        return isVisible && Types.byName(name) == null
-                ? Identifiers.quote(name)
-                : Identifiers.quote(List.of(schema, name));
+        return isVisible ? Identifiers.quote(name) : Identifiers.quote(List.of(schema, name));
     }
 
     /// The input types, as `integer,text`.

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.collation.IcuLocale;
+import io.quorate.sql.version.BuiltIn;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -47,6 +48,10 @@ public final class Schema {
 
     private static final Set<String> OWN_NAMESPACES =
             Set.of(PG_CATALOG, InformationDomains.SCHEMA, "pg_toast", INTERNAL);
+
+    /// Built-in types up to this cluster version were released with precedence over row types, so that a table named `xml`
+    /// can have `xml` columns.
+    private static final int TYPES_BEFORE_ROW_TYPES_UNTIL = 4;
 
     private final Catalog catalog;
     private final long databaseOid;
@@ -473,6 +478,26 @@ public final class Schema {
             @Nullable String schema, String name, List<String> searchPath) {
         TypeDescriptor type = findTypeOrSystemDomain(schema, name, searchPath);
         return type == null ? rowTypeOf(find(schema, name, searchPath)) : type;
+    }
+
+    /// Whether an unqualified name means a user's type although a later release built in a type of that name. A temporary
+    /// type hides nothing, since any role can create one.
+    public boolean hidesBuiltInType(String name, List<String> searchPath) {
+        SqlType builtIn = Types.byName(name);
+        if (builtIn == null || !BuiltIn.TYPE.postdatesUserObjects(builtIn.oid())) {
+            return false;
+        }
+        TypeDescriptor own =
+                BuiltIn.TYPE.since(builtIn.oid()) > TYPES_BEFORE_ROW_TYPES_UNTIL
+                        ? findTypeOrRowType(null, name, searchPath)
+                        : findType(null, name, searchPath);
+        return own != null && !isTemporary(own.schema());
+    }
+
+    /// Whether a built-in type must be written with `pg_catalog`. An array goes by the name of its element type.
+    public boolean hidesBuiltInType(SqlType builtIn, List<String> searchPath) {
+        SqlType element = builtIn.isArray() ? builtIn.element() : null;
+        return hidesBuiltInType((element == null ? builtIn : element).name(), searchPath);
     }
 
     /// The user's type or row type whose arrays have that oid.

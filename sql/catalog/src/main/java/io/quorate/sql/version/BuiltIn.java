@@ -44,6 +44,16 @@ public enum BuiltIn {
         return RELEASED.getOrDefault(new Key(this, name), VersionRange.SUPPORTED.newest());
     }
 
+    /// Whether it was added after the first cluster version in which users could create objects of its kind.
+    public boolean postdatesUserObjects(long oid) {
+        return switch (this) {
+            case TYPE -> since(oid) > 2;
+            case FUNCTION -> since(oid) > 3;
+            case OPERATOR -> since(oid) > 4;
+            case SETTING, EXTENSION -> false;
+        };
+    }
+
     String noun() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -53,7 +53,10 @@ record Answers(CatalogNames names, Definitions definitions) {
             case "pg_table_is_visible" -> isTableVisible(oid(arguments));
             case "pg_type_is_visible" -> isTypeVisible((int) oid(arguments));
             case "enum_first", "enum_last", "enum_range" -> labels(function, arguments);
-            case "pg_function_is_visible" -> names.routines().exists(oid(arguments)) ? true : null;
+            case "pg_function_is_visible" ->
+                    names.routines().exists(oid(arguments))
+                            ? !names.isFunctionHidden(oid(arguments))
+                            : null;
             case "pg_operator_is_visible" -> new OperatorNames(names).isVisible(oid(arguments));
             case "pg_ts_config_is_visible" -> isVisible(TextSearchKind.CONFIGURATION, arguments);
             case "pg_ts_dict_is_visible" -> isVisible(TextSearchKind.DICTIONARY, arguments);
@@ -233,7 +236,10 @@ record Answers(CatalogNames names, Definitions definitions) {
         TypeDescriptor element = names.schema().typeOfElements(oid);
         TypeDescriptor made = element == null ? names.schema().typeOrRowType(oid) : element;
         if (made == null) {
-            return names.schema().typeByOid(oid) == null ? null : true;
+            SqlType builtIn = names.schema().typeByOid(oid);
+            return builtIn == null
+                    ? null
+                    : !names.schema().hidesBuiltInType(builtIn, names.searchPath());
         }
         return names.isVisible(made);
     }

@@ -291,7 +291,8 @@ public final class ExpressionBinder {
 
     private Expr cast(Expression.Cast cast) {
         Expr value = castTo(type(cast.type()), cast.operand(), cast.position());
-        TypeDescriptor made = TypeBinder.made(cast.type(), binding.context());
+        TypeDescriptor made =
+                TypeBinder.made(binding.typeNameAt(place, cast.type()), binding.context());
         long declared = DeclaredDomains.oidOf(made, cast.type().isArray());
         if (declared != 0) {
             binding.declare(cast, DeclaredType.ofDomain(declared, binding.context().schema()));
@@ -301,8 +302,9 @@ public final class ExpressionBinder {
 
     /// A written type; a definition that is being stored will refer to a user's type by its id.
     SqlType type(TypeName name) {
-        SqlType type = TypeBinder.resolve(name, binding.context());
-        TypeDescriptor made = TypeBinder.made(name, binding.context());
+        TypeName meant = binding.typeNameAt(place, name);
+        SqlType type = TypeBinder.resolve(meant, binding.context());
+        TypeDescriptor made = TypeBinder.made(meant, binding.context());
         SqlType element = Objects.requireNonNullElse(type.element(), type);
         if (made != null || element.hasKnownFields()) {
             binding.record(

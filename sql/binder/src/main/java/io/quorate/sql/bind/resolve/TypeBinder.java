@@ -6,6 +6,7 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TypeName;
@@ -33,7 +34,9 @@ public final class TypeBinder {
         }
         List<String> qualifier = name.name().qualifier();
         boolean builtIn =
-                qualifier.isEmpty() && TypeNames.resolve(name.name().last(), List.of()) != null;
+                qualifier.isEmpty()
+                        && LaterBuiltIns.meansBuiltInType(
+                                name.name().last(), context.schema(), context.searchPath());
         return builtIn
                 ? null
                 : context.schema()
@@ -53,8 +56,14 @@ public final class TypeBinder {
         for (Expression modifier : name.modifiers()) {
             modifiers.add(modifier(modifier));
         }
+        boolean mayBeBuiltIn =
+                qualifier.isEmpty()
+                        ? context == null
+                                || !context.schema()
+                                        .hidesBuiltInType(name.name().last(), context.searchPath())
+                        : qualifier.equals(List.of("pg_catalog"));
         SqlType type =
-                qualifier.isEmpty() || qualifier.equals(List.of("pg_catalog"))
+                mayBeBuiltIn
                         ? Errors.at(name.position(), () -> resolve(name.name().last(), modifiers))
                         : null;
         TypeDescriptor made = type == null && context != null ? made(name, context) : null;

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.function.Parameters;
 import io.quorate.sql.function.resolve.Operators;
 import io.quorate.sql.function.resolve.Overloads;
@@ -89,12 +90,13 @@ public record UserOperators(Binding binding, TypeRules rules) {
                             Parameters.NONE,
                             path.indexOf(each.schema())));
         }
+        // Later built-in operators do not compete. They get the expressions that are left over.
         Operators builtIn = binding.functions().operators();
         return builtIn.choose(
                 symbol,
                 operands.stream().map(Operand::type).toList(),
                 own,
-                oid -> isBuiltInFound(oid, namespace, schema),
+                oid -> isBuiltInFound(oid, namespace, schema) && !LaterBuiltIns.isOperator(oid),
                 namespace == null ? path.indexOf(Schema.PG_CATALOG) : path.size(),
                 rules);
     }

@@ -26,6 +26,7 @@ import io.quorate.sql.catalog.RoutineDescriptor.Kind;
 import io.quorate.sql.catalog.RoutineDescriptor.Parameter;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.function.Parameters;
 import io.quorate.sql.function.ResolvedRoutine;
 import io.quorate.sql.function.Signature;
@@ -140,7 +141,7 @@ public final class RoutineCalls {
                                         .anyMatch(type ->
                                                 type.isPolymorphic()
                                                         || type.sameTypeAs(SqlType.RECORD)))
-                && !(mayBeBuiltIn && binding.functions().exists(call.name().last()))) {
+                && !(mayBeBuiltIn && builtInsTakeRowsFirst(overloads))) {
             // ROW(…) can become any composite type.
             for (int i = 0; i < types.size(); i++) {
                 if (arguments.get(i) instanceof Expr.Row
@@ -155,7 +156,18 @@ public final class RoutineCalls {
                 overloads,
                 mayBeBuiltIn ? binding.functions() : null,
                 builtInRank(path),
+                LaterBuiltIns::isFunction,
                 coercer.rules());
+    }
+
+    /// Whether `ROW(…)` must stay a `record` for a built-in routine. A later one yields to overloads over composite types.
+    private boolean builtInsTakeRowsFirst(List<Overload> overloads) {
+        boolean takesComposite =
+                overloads.stream()
+                        .flatMap(each -> each.types().stream())
+                        .anyMatch(SqlType::hasKnownFields);
+        return binding.functions().named(call.name().last()).stream()
+                .anyMatch(each -> !takesComposite || !LaterBuiltIns.isFunction(each.oid()));
     }
 
     /// The functions of an extension have the place of its schema, or the last if that is not on the path.

@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.RoutineDescriptor.Kind;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.function.Routine;
@@ -150,8 +151,12 @@ public final class RoutineLookup {
                             "Specify the argument list to select the " + noun + " unambiguously.");
         }
         if (found.isEmpty()) {
-            if (signature.parameters() != null
-                    && builtIn(name, inputs(signature.parameters())) != null) {
+            Routine builtIn =
+                    signature.parameters() == null
+                            ? null
+                            : builtIn(name, inputs(signature.parameters()));
+            if (builtIn != null
+                    && !(namespace == null && LaterBuiltIns.isFunction(builtIn.oid()))) {
                 throw Errors.unsupported("changing a built-in function", name.position());
             }
             return null;
@@ -248,7 +253,9 @@ public final class RoutineLookup {
             return own.oid();
         }
         SqlOperator builtIn = functions.operators().exact(name.symbol(), types);
-        if (builtIn != null && UserOperators.isBuiltInFound(builtIn.oid(), namespace, schema)) {
+        if (builtIn != null
+                && UserOperators.isBuiltInFound(builtIn.oid(), namespace, schema)
+                && (own == null || !LaterBuiltIns.isOperator(builtIn.oid()))) {
             return builtIn.oid();
         }
         return own == null ? 0 : own.oid();
@@ -284,7 +291,10 @@ public final class RoutineLookup {
                     routine.inputTypes().stream().map(oid -> RoutineTypes.of(oid, schema)).toList();
             if (routine.kind() == Kind.FUNCTION
                     && !routine.returnsSet()
-                    && takes(types, arguments, found == null)) {
+                    && takes(
+                            types,
+                            arguments,
+                            found == null || LaterBuiltIns.isFunction((int) found.oid()))) {
                 found =
                         new Step(
                                 routine.oid(),

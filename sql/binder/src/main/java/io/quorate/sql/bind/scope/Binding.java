@@ -22,7 +22,9 @@ import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.With;
+import io.quorate.sql.stored.BuiltInNames;
 import io.quorate.sql.stored.Resolution;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
@@ -319,6 +321,12 @@ public final class Binding {
         return !findsOnlyBuiltIns
                 && !readsStoredQuery()
                 && (bindsNewDefinition || !place.isDefinition() || place == Place.TRANSFORM);
+    }
+
+    /// Returns the name by which a written type is looked up. Stored definitions have the oids of users' types, so there a
+    /// plain name means the built-in type.
+    public TypeName typeNameAt(Place place, TypeName written) {
+        return readsOlderText || findsRoutinesAt(place) ? written : BuiltInNames.qualified(written);
     }
 
     /// Binds what a call adds to its arguments. That may call the same routine again, without end: 54001.

@@ -15,7 +15,6 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.optimize.range.CheckedPartitions;
-import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -97,7 +96,7 @@ final class BoundChecks {
         if (conditions.isEmpty() || proveInside(partition, partition, session)) {
             return null;
         }
-        Expression condition = Parser.parseExpression(String.join(" AND ", conditions));
+        Expression condition = session.definitions().parseStored(String.join(" AND ", conditions));
         Set<String> columns = StoredExpressions.columns(condition);
         return new CheckDescriptor(
                 session.changes().newId(),

@@ -142,7 +142,8 @@ final class PartitionIndexes {
                                     .toList());
         }
         String bound =
-                session.definitions().key(Parser.parseExpression(part.condition()), true, table);
+                session.definitions()
+                        .key(session.definitions().parseStored(part.condition()), true, table);
         table =
                 with(
                         table,

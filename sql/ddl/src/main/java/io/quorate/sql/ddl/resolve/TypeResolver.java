@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.SqlType;
@@ -24,7 +25,8 @@ public final class TypeResolver {
             TypeName written, Schema schema, List<String> searchPath) {
         List<String> parts = written.name().parts();
         boolean builtIn =
-                parts.size() == 1 && TypeNames.resolve(parts.getFirst(), List.of()) != null;
+                parts.size() == 1
+                        && LaterBuiltIns.meansBuiltInType(parts.getFirst(), schema, searchPath);
         return builtIn
                 ? null
                 : schema.findTypeOrRowType(

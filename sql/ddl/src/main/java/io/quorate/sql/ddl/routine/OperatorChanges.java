@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.ddl.drop.Cascade;
@@ -180,7 +181,7 @@ public final class OperatorChanges {
         if (used.schema().object(oid) instanceof OperatorDescriptor operator) {
             return operator;
         }
-        throw oid == 0
+        throw oid == 0 || (name.schema().isEmpty() && LaterBuiltIns.isOperator((int) oid))
                 ? used.lookup().missingOperator(name, types)
                 : DdlErrors.unsupported("changing a built-in operator", 0);
     }

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.function.SqlFunction;
@@ -47,7 +48,9 @@ record UsedObjects(RoutineSession session) {
         List<String> path = session.searchPath();
         if (lookup().builtIn(name, inputs) instanceof SqlFunction builtIn
                 && !builtIn.variadic()
-                && (own == null || path.indexOf(Schema.PG_CATALOG) < path.indexOf(own.schema()))) {
+                && (own == null
+                        || (!LaterBuiltIns.isFunction(builtIn.oid())
+                                && path.indexOf(Schema.PG_CATALOG) < path.indexOf(own.schema())))) {
             return new UsedFunction(
                     builtIn.oid(),
                     inputs,

@@ -7,7 +7,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.Partitioning.Bound;
-import io.quorate.sql.parse.Parser;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -62,7 +61,7 @@ public final class CompositeBounds {
     /// Returns the new type of a partition key, or null if it does not contain the changed type.
     private static @Nullable SqlType keyType(
             String key, TableDescriptor table, SqlType changed, DdlSession session) {
-        SqlType type = session.typeOfIndexed(Parser.parseExpression(key), false, table);
+        SqlType type = session.typeOfIndexed(session.definitions().parseStored(key), false, table);
         return EmbeddedTypes.substituted(type, changed, SqlType.RECORD).equals(type)
                 ? null
                 : EmbeddedTypes.substituted(type, changed, changed);

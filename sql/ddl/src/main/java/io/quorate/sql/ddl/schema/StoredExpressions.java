@@ -23,6 +23,14 @@ public final class StoredExpressions {
         return AstPrinter.expression(expression);
     }
 
+    /// Turns the stored default or generation expression of another table's column into a [#draft].
+    public static ColumnDescriptor copied(ColumnDescriptor column, DdlSession session) {
+        String sql = column.defaultSql();
+        return sql == null || UnboundText.isMarked(sql)
+                ? column
+                : column.withDefault(AstPrinter.expression(session.definitions().parseStored(sql)));
+    }
+
     /// A new column with its [draft][#draft] default or generation expression checked and bound.
     public static ColumnDescriptor bound(
             ColumnDescriptor column, TableDescriptor table, DdlSession session) {

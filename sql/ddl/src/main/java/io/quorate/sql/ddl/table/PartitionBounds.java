@@ -16,7 +16,6 @@ import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
-import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement.IndexElement;
@@ -53,7 +52,7 @@ public final class PartitionBounds {
         this.parts = parts;
         this.session = session;
         for (String key : parts.keys()) {
-            types.add(session.typeOfIndexed(Parser.parseExpression(key), false, table));
+            types.add(session.typeOfIndexed(session.definitions().parseStored(key), false, table));
             locales.add(localeOf(key, table, session));
         }
     }

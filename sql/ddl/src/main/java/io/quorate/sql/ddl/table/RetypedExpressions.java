@@ -9,7 +9,6 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
-import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.build.Trees;
@@ -69,7 +68,7 @@ final class RetypedExpressions {
     }
 
     private String rebind(String sql, Function<Expression, String> bind) {
-        Expression stored = Parser.parseExpression(sql);
+        Expression stored = binder.parseStored(sql);
         // Bound again, it could take up an operator or cast that was defined since.
         if (!readsChangedColumn(stored)) {
             return sql;

@@ -301,7 +301,7 @@ public final class TableBuilder {
         for (ColumnDescriptor each : parent.visibleColumns()) {
             ColumnDescriptor column =
                     (each.identity() == Identity.NONE
-                                    ? each
+                                    ? StoredExpressions.copied(each, session)
                                     : each.withIdentity(Identity.NONE).withDefault(null))
                             .withMissing(null);
             int known = positionOf(column.name());
@@ -381,7 +381,8 @@ public final class TableBuilder {
     }
 
     /// A column taken over from elsewhere; its number is given here.
-    void copiedColumn(ColumnDescriptor column, int position) {
+    void copiedColumn(ColumnDescriptor source, int position) {
+        ColumnDescriptor column = StoredExpressions.copied(source, session);
         if (inherited.contains(column.name())) {
             add(column, positionOf(column.name()));
             return;
@@ -405,7 +406,8 @@ public final class TableBuilder {
                 numbered.withNotNull(true).withDefault(nextOf(sequence)).withIdentity(identity));
     }
 
-    void copiedCheck(Name name, Expression condition, boolean isNoInherit) {
+    void copiedCheck(Name name, Expression stored, boolean isNoInherit) {
+        Expression condition = session.definitions().builtInNames().qualifyHidden(stored);
         checks.add(new PendingCheck(name, condition, isNoInherit));
     }
 

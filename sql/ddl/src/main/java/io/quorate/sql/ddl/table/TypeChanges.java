@@ -23,7 +23,6 @@ import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
-import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction.AlterType;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.SqlType;
@@ -252,7 +251,7 @@ final class TypeChanges {
             }
             boolean isPredicate =
                     table.secondary().stream().anyMatch(each -> each.predicateId() == column.id());
-            Expression indexed = Parser.parseExpression(sql);
+            Expression indexed = session.definitions().parseStored(sql);
             columns.add(column.withType(session.typeOfIndexed(indexed, isPredicate, table)));
         }
         TableDescriptor typed = table.withColumns(columns, table.nextColumnId());

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.part.Deferral;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
@@ -53,7 +54,7 @@ public final class TriggerChanges {
         TriggerDescriptor.Constraint constraint = constraintOf(create);
         TriggerRules.requireConsistent(create);
         TableDescriptor found = Check.present(TriggerStore.tableOf(relation), "it is suited");
-        BuiltInTrigger builtIn = BuiltInTrigger.named(create.function().parts());
+        BuiltInTrigger builtIn = builtInFunction(create.function());
         long function =
                 builtIn != null ? builtIn.oid() : functionOf(create.function(), found).oid();
         if (create.isForEachRow() && found.isPartitioned()) {
@@ -135,6 +136,17 @@ public final class TriggerChanges {
         }
         session.principal().requireOnSchema(Right.USAGE, relation.schema());
         return relation;
+    }
+
+    /// Returns null unless the name means a built-in trigger function.
+    private @Nullable BuiltInTrigger builtInFunction(QualifiedName name) {
+        BuiltInTrigger builtIn = BuiltInTrigger.named(name.parts());
+        boolean isHidden =
+                builtIn != null
+                        && LaterBuiltIns.isFunction((int) builtIn.oid())
+                        && session.definitions().routines().named(name).stream()
+                                .anyMatch(own -> own.inputs().isEmpty());
+        return isHidden ? null : builtIn;
     }
 
     private RoutineDescriptor functionOf(QualifiedName name, TableDescriptor table) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.plpgsql.syntax;
 
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.nested.BodyType;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TypeName;
@@ -43,7 +44,10 @@ public record Slot(
             case Known known -> known.type().type().kind() == TypeKind.RECORD;
             case Named(TypeName written) -> {
                 SqlType builtIn = Types.byName(written.name().last());
-                yield !written.isArray() && (builtIn == null || builtIn.kind() == TypeKind.RECORD);
+                yield !written.isArray()
+                        && (builtIn == null
+                                || LaterBuiltIns.isType(builtIn.name())
+                                || builtIn.kind() == TypeKind.RECORD);
             }
             case OfColumn _, OfRow _ -> true;
             case Collated _ -> false;

@@ -1,6 +1,7 @@
 package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
@@ -8,6 +9,8 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.EnumType;
 import io.quorate.sql.catalog.TypeDescriptor.Label;
+import io.quorate.sql.catalog.builtin.BuiltInTrigger;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.pgcatalog.ObjectIndex.Named;
@@ -43,7 +46,7 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
             case "regprocedure" -> {
                 RoutineDescriptor routine = schema().routine(oid);
                 yield routine == null
-                        ? routines.signature(oid)
+                        ? qualifiedIfHidden(oid, routines.signature(oid))
                         : RoutineTypes.signature(routine, schema(), searchPath);
             }
             case "regoper" -> new OperatorNames(this).name(oid);
@@ -92,12 +95,26 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
     private @Nullable String routineName(long oid) {
         RoutineDescriptor routine = schema().routine(oid);
         if (routine == null) {
-            return routines.name(oid);
+            return qualifiedIfHidden(oid, routines.name(oid));
         }
         String name = Identifiers.quote(routine.name());
         return Objects.equals(routineOid(name), routine.oid())
                 ? name
                 : Identifiers.quote(List.of(routine.schema(), routine.name()));
+    }
+
+    private @Nullable String qualifiedIfHidden(long builtIn, @Nullable String text) {
+        return isFunctionHidden(builtIn) ? Schema.PG_CATALOG + "." + text : text;
+    }
+
+    /// Whether it is a later built-in function, and a user's routine on the search path has its name.
+    public boolean isFunctionHidden(long oid) {
+        String name = routines.name(oid);
+        return name != null
+                && (routines.builtIn(oid) != null || BuiltInTrigger.named(List.of(name)) != null)
+                && LaterBuiltIns.isFunction((int) oid)
+                && AvailableExtension.neededBy(List.of(name)) == null
+                && !schema().findRoutines(null, name, searchPath).isEmpty();
     }
 
     /// Null unless exactly one routine has the name.
@@ -113,7 +130,7 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
                 own.stream().allMatch(each -> each.inputTypes().equals(own.getFirst().inputTypes()))
                         && (namespace != null
                                 || !mayBeBuiltIn
-                                || !routines.exists(parts.getLast()));
+                                || !routines.competes(parts.getLast()));
         return isAlone ? (Long) own.getFirst().oid() : null;
     }
 
@@ -131,9 +148,9 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
         TypeDescriptor element = schema().typeOfElements(oid);
         TypeDescriptor made = element == null ? schema().typeOrRowType(oid) : element;
         if (made == null) {
-            return oid == RoutineTypes.TRIGGER.oid()
+            return oid == RoutineTypes.TRIGGER.oid() || Types.byOid((int) oid) != null
                     ? RoutineTypes.format(oid, schema(), searchPath)
-                    : ObjectNames.NONE.nameOf(SqlType.REGTYPE, oid);
+                    : null;
         }
         boolean visible = isVisible(made);
         return (visible
@@ -145,16 +162,21 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
     /// Whether its bare name stands for the type.
     public boolean isVisible(TypeDescriptor type) {
         TypeDescriptor found = schema().findTypeOrRowType(null, type.name(), searchPath);
-        return found != null && found.oid() == type.oid() && Types.byName(type.name()) == null;
+        return found != null
+                && found.oid() == type.oid()
+                && (Types.byName(type.name()) == null
+                        || schema().hidesBuiltInType(type.name(), searchPath));
     }
 
     private @Nullable Long typeOid(String name) {
-        Long builtIn = ObjectNames.NONE.oidOf(SqlType.REGTYPE, name);
-        if (builtIn != null) {
-            return builtIn;
-        }
+
         boolean isArray = name.strip().endsWith("[]");
         List<String> parts = parts(isArray ? name.substring(0, name.lastIndexOf("[]")) : name);
+        Long builtIn = ObjectNames.NONE.oidOf(SqlType.REGTYPE, name);
+        if (builtIn != null
+                && (parts.size() > 1 || !schema().hidesBuiltInType(parts.getLast(), searchPath))) {
+            return builtIn;
+        }
         TypeDescriptor made =
                 schema().findTypeOrRowType(
                                 parts.size() < 2 ? null : parts.get(parts.size() - 2),

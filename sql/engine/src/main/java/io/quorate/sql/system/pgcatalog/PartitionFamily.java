@@ -109,7 +109,7 @@ public final class PartitionFamily {
                         definitions.expression(
                                 definitions
                                         .stored()
-                                        .check(Parser.parseExpression(condition), table),
+                                        .check(definitions.stored().parseStored(condition), table),
                                 table,
                                 false));
     }

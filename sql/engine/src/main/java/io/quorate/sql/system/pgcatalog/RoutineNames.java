@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.resolve.Functions;
@@ -82,8 +83,10 @@ public final class RoutineNames {
         return functions.byOid((int) oid);
     }
 
-    boolean exists(String name) {
-        return functions.exists(name);
+    /// Whether a built-in routine of this name competes with users' routines.
+    boolean competes(String name) {
+        return functions.named(name).stream()
+                .anyMatch(each -> !LaterBuiltIns.isFunction(each.oid()));
     }
 
     /// Whether a name can mean a built-in function: its schema is the function's, and its extension is installed.
@@ -114,13 +117,18 @@ public final class RoutineNames {
         }
         Routine builtIn = lookup.builtIn(signature.name(), types);
         boolean mayBeBuiltIn = mayBeBuiltIn(signature.name().parts(), schema);
-        if (mayBeBuiltIn && builtIn != null) {
+        RoutineDescriptor own =
+                lookup.named(signature.name()).stream()
+                        .filter(each -> each.inputTypes().equals(types))
+                        .findFirst()
+                        .orElse(null);
+        if (mayBeBuiltIn
+                && builtIn != null
+                && (own == null || !LaterBuiltIns.isFunction(builtIn.oid()))) {
             return (long) builtIn.oid();
         }
-        for (RoutineDescriptor routine : lookup.named(signature.name())) {
-            if (routine.inputTypes().equals(types)) {
-                return routine.oid();
-            }
+        if (own != null) {
+            return own.oid();
         }
         SupportFunction function =
                 support.get(supportOids.getOrDefault(signature.name().last(), 0L));

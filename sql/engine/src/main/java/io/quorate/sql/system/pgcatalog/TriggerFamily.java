@@ -249,7 +249,12 @@ public final class TriggerFamily {
         BuiltInTrigger builtIn = BuiltInTrigger.of(trigger);
         String signature =
                 function == null
-                        ? (builtIn == null ? "???" : builtIn.sqlName()) + "()"
+                        ? (builtIn == null
+                                        ? "???"
+                                        : definitions
+                                                .names()
+                                                .nameOf(SqlType.REGPROC, builtIn.oid()))
+                                + "()"
                         : RoutineTypes.signature(
                                 function, schema, definitions.names().searchPath());
         return trigger.arguments().stream()

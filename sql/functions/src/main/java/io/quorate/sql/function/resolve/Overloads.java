@@ -11,6 +11,7 @@ import io.quorate.sql.type.cast.TypeRules;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -36,35 +37,25 @@ public final class Overloads {
     ///
     /// @param builtIns null if the call cannot mean one of them
     /// @param builtInRank the place of `pg_catalog` in the search path
+    /// @param yields by oid, the built-in routines that count only if no user's routine is chosen without them
     public static @Nullable Match choose(
             List<String> name,
             WrittenArguments written,
             List<Overload> overloads,
             @Nullable Functions builtIns,
             int builtInRank,
+            IntPredicate yields,
             TypeRules rules) {
-        List<Candidate<Entry>> candidates = new ArrayList<>();
-        if (builtIns != null) {
-            for (Candidate<Routine> each : builtIns.candidates(name.getLast(), written)) {
-                candidates.add(
-                        new Candidate<>(
-                                new Entry(null, builtInRank, false),
-                                each.types(),
-                                each.variadicExpanded()));
-            }
+        List<Candidate<Routine>> all =
+                builtIns == null ? List.of() : builtIns.candidates(name.getLast(), written);
+        List<Candidate<Routine>> competing =
+                all.stream().filter(each -> !yields.test(each.routine().oid())).toList();
+        Candidates.Choice<Entry> choice = best(written, overloads, competing, builtInRank, rules);
+        Candidate<Entry> best = choice.best();
+        if (competing.size() < all.size() && (best == null || best.routine().isTied())) {
+            choice = best(written, overloads, all, builtInRank, rules);
+            best = choice.best();
         }
-        for (Overload overload : overloads) {
-            Candidate<Entry> candidate = candidate(overload, written);
-            if (candidate != null) {
-                add(candidate, candidates);
-            }
-        }
-        Candidate<Entry> best = Candidates.exact(candidates, written.types());
-        Candidates.Choice<Entry> choice =
-                best != null
-                        ? new Candidates.Choice<>(best, false)
-                        : Candidates.choose(candidates, written.types(), rules);
-        best = choice.best();
         if (best == null && builtIns != null && !choice.ambiguous()) {
             return null;
         }
@@ -74,6 +65,32 @@ public final class Overloads {
         }
         Overload chosen = best.routine().overload();
         return chosen == null ? null : new Match(chosen, best.types(), best.variadicExpanded());
+    }
+
+    private static Candidates.Choice<Entry> best(
+            WrittenArguments written,
+            List<Overload> overloads,
+            List<Candidate<Routine>> builtIns,
+            int builtInRank,
+            TypeRules rules) {
+        List<Candidate<Entry>> candidates = new ArrayList<>();
+        for (Candidate<Routine> each : builtIns) {
+            candidates.add(
+                    new Candidate<>(
+                            new Entry(null, builtInRank, false),
+                            each.types(),
+                            each.variadicExpanded()));
+        }
+        for (Overload overload : overloads) {
+            Candidate<Entry> candidate = candidate(overload, written);
+            if (candidate != null) {
+                add(candidate, candidates);
+            }
+        }
+        Candidate<Entry> exact = Candidates.exact(candidates, written.types());
+        return exact != null
+                ? new Candidates.Choice<>(exact, false)
+                : Candidates.choose(candidates, written.types(), rules);
     }
 
     /// How the overload would take the arguments, whatever their types; null if their number or names do not fit.

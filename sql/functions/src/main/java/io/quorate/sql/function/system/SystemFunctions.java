@@ -167,7 +167,12 @@ public final class SystemFunctions {
                         // Without quotes it would be bit(1).
                         return "\"bit\"";
                     }
-                    return type.withTypmod(a[1] == null ? -1 : intAt(a, 1)).format();
+                    // The name has a schema if a user's type hides this one.
+                    String name =
+                            Objects.requireNonNullElse(
+                                    names(c).nameOf(SqlType.REGTYPE, type.oid()), "");
+                    return name.substring(0, name.indexOf('.') + 1)
+                            + type.withTypmod(a[1] == null ? -1 : intAt(a, 1)).format();
                 });
         registry.function("to_regrole", (c, a) -> names(c).oidOf(SqlType.REGROLE, textAt(a, 0)));
         registry.function(
