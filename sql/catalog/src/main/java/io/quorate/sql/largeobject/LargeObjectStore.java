@@ -103,8 +103,21 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
         transaction.endStatement();
     }
 
+    /// The start of the last transaction that changed the object, as the statement sees it; null if there is no such object.
+    public @Nullable Timestamp lastWriter(long oid) {
+        ByteSlice value = transaction.get(Section.HEADERS.key(database, oid));
+        return value == null ? null : decode(value).writer();
+    }
+
     /// Locks an existing object for a change, and returns its newest metadata.
     public LargeObject lock(long oid) {
+        return lock(oid, null);
+    }
+
+    /// As [#lock(long)], but throws SERIALIZATION_FAILURE if the object has changed.
+    ///
+    /// @param expected an earlier result of [#lastWriter]; null to accept any version
+    public LargeObject lock(long oid, @Nullable Timestamp expected) {
         ByteSlice key = Section.HEADERS.key(database, oid);
         ByteSlice value = transaction.lockNewest(key, RowLock.UPDATE);
         if (value == null) {
@@ -114,6 +127,13 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
             throw LargeObject.missing(oid);
         }
         Header header = decode(value);
+        if (expected != null && !header.writer().equals(expected)) {
+            throw new QuorateException(
+                            ErrorCode.SERIALIZATION_FAILURE,
+                            "could not serialize access due to a concurrent change of large object "
+                                    + oid)
+                    .withHint("Run the transaction again.");
+        }
         if (!header.writer().equals(transaction.start())) {
             put(header.object());
         }

@@ -16,7 +16,9 @@ import io.quorate.txn.api.WaitGraph.Waiter;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// A commit with less of its lease left renews it first.
     private static final long COMMIT_MARGIN_MILLIS = 500;
+
+    /// How often an upgrade gives up its new locks before it keeps them while it waits, so that it cannot starve.
+    private static final int UPGRADE_RELEASES_MAX = 8;
 
     private final ClusterLocks cluster;
     private final int processId;
@@ -168,6 +173,58 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
             release(List.copyOf(tries));
         }
         missing.forEach(tag -> lock(tag, mode, scope));
+    }
+
+    /// Replaces the transaction's READ locks by ACCESS SHARE. Each new lock takes the place of the old one, so it outlasts
+    /// the same savepoints.
+    ///
+    /// @param validate runs once all are granted. If it throws, the locks stay as they were
+    public void upgradeReads(Runnable validate) {
+        int mark = mark();
+        try {
+            shareReads(mark);
+            validate.run();
+            Map<LockTag, Integer> places = new HashMap<>();
+            for (int i = 0; i < ofTransaction.size(); i++) {
+                LocalClaim claim = ofTransaction.get(i).claim;
+                if (claim.mode() == TableLockMode.READ) {
+                    places.put(claim.tag(), i);
+                } else if (claim.mode() == TableLockMode.ACCESS_SHARE) {
+                    Collections.swap(ofTransaction, i, places.getOrDefault(claim.tag(), i));
+                }
+            }
+        } finally {
+            rollbackTo(mark);
+        }
+    }
+
+    /// Adds ACCESS SHARE to each READ lock before the mark. It releases the new locks before a wait, since the schema change
+    /// in its way may need those tables next.
+    private void shareReads(int mark) {
+        int releases = 0;
+        int next = 0;
+        while (next < mark) {
+            LocalClaim read = ofTransaction.get(next++).claim;
+            if (read.mode() == TableLockMode.READ
+                    && !tryLock(read.tag(), TableLockMode.ACCESS_SHARE, Scope.TRANSACTION)) {
+                if (++releases <= UPGRADE_RELEASES_MAX) {
+                    rollbackTo(mark);
+                    next = 0;
+                }
+                lock(read.tag(), TableLockMode.ACCESS_SHARE, Scope.TRANSACTION);
+            }
+        }
+    }
+
+    /// Whether [#upgradeReads] may have to wait. Asks no other node.
+    public boolean hasContendedRead() {
+        for (Hold hold : ofTransaction) {
+            if (hold.claim.mode() == TableLockMode.READ
+                    && isContended(hold.claim.tag(), TableLockMode.ACCESS_SHARE)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Hides the session's later waits from the deadlock detector, so that no other session becomes their victim. Its

@@ -39,8 +39,10 @@ final class MaterializedViews {
         }
         if (statement.concurrently()) {
             refuseConcurrently(statement, found, query);
+            session.changes().takeOverToRefresh(found);
+        } else {
+            session.changes().takeOverToDiscard(List.of(found));
         }
-        session.changes().takeOverToDiscard(List.of(found));
         TableDescriptor refreshed =
                 found.withStorage(meta.allocateIds(1))
                         .change()

@@ -102,6 +102,9 @@ public final class PlFunction {
             BodyRunner runner,
             @Nullable Object[] arguments,
             @Nullable Consumer<@Nullable Object> set) {
+        if (program.hasWrite()) {
+            runner.expectWrite();
+        }
         try (Activation activation = new Activation(this, runner)) {
             List<Header.Parameter> parameters = header().parameters();
             int given = 0;

@@ -42,6 +42,7 @@ import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.runner.StatementResult;
+import io.quorate.sql.session.transaction.ReadLocks;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlType;
@@ -313,7 +314,8 @@ final class DelegateRun {
         if (tableLocks != null) {
             transactions
                     .locks()
-                    .forEachTableLock((table, mode) -> tableLocks.add(new Lock(table, mode)));
+                    .forEachTableLock(
+                            (table, mode) -> tableLocks.add(ReadLocks.asPlanned(table, mode)));
         }
         InternalTransaction transaction = transactions.active().current();
         hasLockedNothing =

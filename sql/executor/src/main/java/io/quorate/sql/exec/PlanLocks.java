@@ -42,7 +42,14 @@ public record PlanLocks(
         found.changes(plan.root());
         boolean changesRows = !found.own.isEmpty();
         plan.access().locked().forEach(table -> found.lock(table, TableLockMode.ROW_SHARE));
-        plan.access().scanned().forEach(table -> found.reads(table.oid()));
+        for (TableDescriptor table : plan.access().scanned()) {
+            if (!changesRows
+                    || !table.isPartitioned()
+                    || (!found.branches.contains(table.oid())
+                            && isNamedOrBelow(table, plan, privileges))) {
+                found.reads(table.oid());
+            }
+        }
 
         List<Lock> named = new ArrayList<>();
         List<Long> views = new ArrayList<>();
@@ -81,6 +88,17 @@ public record PlanLocks(
                         .filter(found.branches::contains)
                         .toList(),
                 found.leavesMembers);
+    }
+
+    /// Whether the statement names a partitioned table or one of its ancestors. A plan also lists as scanned those that only route
+    /// its rows or foreign key checks, and these are locked on demand.
+    private static boolean isNamedOrBelow(
+            TableDescriptor table, PhysicalPlan plan, RequiredPrivileges privileges) {
+        return privileges.named().contains(new RequiredPrivileges.Named(table.oid(), false))
+                || plan.access().scanned().stream()
+                        .anyMatch(parent ->
+                                table.inheritance().parents().contains(parent.oid())
+                                        && isNamedOrBelow(parent, plan, privileges));
     }
 
     /// For a run that cannot lock on demand.

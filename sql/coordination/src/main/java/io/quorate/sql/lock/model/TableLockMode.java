@@ -3,7 +3,7 @@ package io.quorate.sql.lock.model;
 /// PostgreSQL's lock modes, and two of our own that let queries run during a schema change. Advisory locks use
 /// [#SHARE] and [#EXCLUSIVE]. The ordinals are sent between nodes.
 public enum TableLockMode {
-    /// What a query takes: as [#ACCESS_SHARE], but compatible with [#ALTER].
+    /// What a query takes until its transaction writes: as [#ACCESS_SHARE], but compatible with [#ALTER].
     READ("AccessShareLock", "........#."),
     ACCESS_SHARE("AccessShareLock", "........##"),
     ROW_SHARE("RowShareLock", ".......###"),

@@ -55,7 +55,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,8 +91,7 @@ public final class SchemaTransaction {
 
     private final Set<Long> created = new TreeSet<>();
 
-    /// By counter, the oids of the sequences that it dropped or changed.
-    private final Map<Long, Long> oldCounters = new TreeMap<>();
+    private final OldCounters oldCounters = new OldCounters();
 
     /// Numbers under which this transaction put what was a table before.
     private final Set<Long> emptied = new TreeSet<>();
@@ -310,6 +308,14 @@ public final class SchemaTransaction {
             }
             lockFormerlyReferenced(change);
         }
+        lockSequences(
+                after
+                        .objects(database)
+                        .sequences()
+                        .changesSince(before.objects(database).sequences())
+                        .stream()
+                        .map(Change::key)
+                        .toList());
         lock(
                 footprint.tables().stream().filter(oid -> !overlay.hasTable(oid)).toList(),
                 TableLockMode.ACCESS_SHARE);
@@ -339,13 +345,24 @@ public final class SchemaTransaction {
         }
     }
 
-    /// Waits for the transactions that write or lock rows through these views, and keeps out new ones.
+    /// Waits for the writing transactions that use these views, and keeps out new ones.
     private void lockViews(List<Long> views) {
         lock(
                 views.stream()
                         .filter(overlay.base().objects(temporary.database()).views()::containsKey)
                         .toList(),
                 TableLockMode.ALTER);
+    }
+
+    /// Waits for the transactions that have called `nextval` or `setval` on these sequences, and keeps out new ones.
+    public void lockSequences(List<Long> sequences) {
+        lock(
+                sequences.stream()
+                        .filter(
+                                overlay.base().objects(temporary.database()).sequences()
+                                        ::containsKey)
+                        .toList(),
+                TableLockMode.SHARE_ROW_EXCLUSIVE);
     }
 
     private long databaseOf(TableDescriptor table) {
@@ -460,6 +477,13 @@ public final class SchemaTransaction {
         }
     }
 
+    /// Keeps schema changes away from a table or view whose definition the statement copies.
+    public void lockToRead(long relation) {
+        if (definitionIn(overlay.base(), relation) != null) {
+            lockCurrent(List.of(relation), TableLockMode.ACCESS_SHARE);
+        }
+    }
+
     /// Locks relations, and restarts the statement if one has changed since it was looked up.
     private void lockCurrent(Collection<Long> relations, TableLockMode mode) {
         long waits = locks.waits();
@@ -571,6 +595,11 @@ public final class SchemaTransaction {
     /// As [#takeOver], for tables whose rows do not matter any more.
     public void takeOverToDiscard(Collection<TableDescriptor> tables) {
         takeOver(tables, TableLockMode.ALTER, false);
+    }
+
+    /// As [#takeOverToDiscard], but ACCESS SHARE locks do not conflict.
+    public void takeOverToRefresh(TableDescriptor view) {
+        takeOver(List.of(view), TableLockMode.EXCLUSIVE, false);
     }
 
     private void takeOver(
@@ -747,7 +776,7 @@ public final class SchemaTransaction {
             if (object instanceof SequenceDescriptor sequence
                     && known().object(sequence.oid()) instanceof SequenceDescriptor before
                     && before.counter() != sequence.counter()) {
-                oldCounters.put(before.counter(), before.oid());
+                oldCounters.add(before);
             }
             changeScopeOf(object, objects -> objects.with(object));
         }
@@ -763,7 +792,7 @@ public final class SchemaTransaction {
             removeDatabase(database);
         } else {
             if (object instanceof SequenceDescriptor sequence) {
-                oldCounters.put(sequence.counter(), sequence.oid());
+                oldCounters.add(sequence);
             }
             changeScopeOf(object, objects -> objects.without(object));
         }
@@ -803,11 +832,7 @@ public final class SchemaTransaction {
         long oid = database.oid();
         comment(database.address(), null);
         changeIn(Catalog.SHARED, all -> all.withoutRights(oid));
-        catalog()
-                .objects(oid)
-                .sequences()
-                .values()
-                .forEach(each -> oldCounters.put(each.counter(), each.oid()));
+        catalog().objects(oid).sequences().values().forEach(oldCounters::add);
         InternalTransaction reader = manager.begin(true);
         try {
             overlay.changeDatabases(
@@ -904,33 +929,9 @@ public final class SchemaTransaction {
         if (committed != null) {
             manager.announce(committed);
             takenOver.forEach(blocks::remove);
-            deleteCounters(committed);
+            oldCounters.delete(manager.counters(), committed, temporary);
         }
         unblock();
-    }
-
-    /// Not part of the transaction, which would conflict with every write of a sequence's owner.
-    private void deleteCounters(Catalog committed) {
-        if (oldCounters.isEmpty()) {
-            return;
-        }
-        // A rollback to a savepoint, or a statement that ran again, may have kept some.
-        oldCounters.entrySet().removeIf(old -> isInUse(old.getKey(), old.getValue(), committed));
-        try {
-            oldCounters.keySet().forEach(manager.counters()::delete);
-        } catch (QuorateException unreachable) {
-            log.info(
-                    "counters of dropped sequences remain ids={}",
-                    oldCounters.keySet(),
-                    unreachable);
-        }
-    }
-
-    private boolean isInUse(long counter, long sequence, Catalog committed) {
-        return Stream.concat(
-                        committed.scopes().values().stream(), Stream.of(temporary.mark().objects()))
-                .map(objects -> objects.sequences().get(sequence))
-                .anyMatch(kept -> kept != null && kept.counter() == counter);
     }
 
     /// After a rollback: others may write again to what was taken over.

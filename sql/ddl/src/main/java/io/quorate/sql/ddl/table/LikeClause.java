@@ -42,6 +42,9 @@ public final class LikeClause {
         this.schema = schema;
         QualifiedName name = clause.table();
         Relation found = schema.find(ObjectNames.schemaOf(name), name.last(), session.searchPath());
+        if (found != null) {
+            session.changes().lockToRead(found.stored().oid());
+        }
         if (found != null && found.stored() instanceof TableDescriptor table) {
             source = ListedTable.subtree(schema, table, found.oid()).getFirst().table();
         } else if (found != null) {

@@ -51,7 +51,8 @@ final class BlockParser {
                 List.copyOf(source.slots()),
                 predefined,
                 precedence,
-                source.fragments());
+                source.fragments(),
+                source.hasWrite());
     }
 
     private Map<String, Slot> predefine() {

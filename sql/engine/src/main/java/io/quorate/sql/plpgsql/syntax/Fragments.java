@@ -2,12 +2,14 @@ package io.quorate.sql.plpgsql.syntax;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;
@@ -36,8 +38,11 @@ final class Fragments {
     }
 
     Fragment.Sql statementOf(String text) {
-        return new Fragment.Sql(
-                source.nextFragment(), text, source.names(), Parser.parseStatement(text));
+        Statement tree = Parser.parseStatement(text);
+        if (BodyRunner.isWrite(tree)) {
+            source.noteWrite();
+        }
+        return new Fragment.Sql(source.nextFragment(), text, source.names(), tree);
     }
 
     /// A query, or `EXECUTE text [USING values]`.

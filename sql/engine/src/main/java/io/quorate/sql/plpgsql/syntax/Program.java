@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
 /// @param predefined by name, the variables that it does not declare, such as `found`
 /// @param precedence null unless `#variable_conflict` sets it
 /// @param fragments how many [Fragment]s it has
+/// @param hasWrite whether one of its statements changes rows or the schema
 public record Program(
         Header header,
         Command.Block block,
         List<Slot> slots,
         Map<String, Slot> predefined,
         Variables.@Nullable Precedence precedence,
-        int fragments) {
+        int fragments,
+        boolean hasWrite) {
     /// The variables of a trigger function, besides `new` and `old`.
     public static final List<SqlType.Field> TRIGGER_VARIABLES =
             List.of(

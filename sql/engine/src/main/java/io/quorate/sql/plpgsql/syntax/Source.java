@@ -21,6 +21,7 @@ final class Source {
     private final List<Slot> slots = new ArrayList<>();
     private int at;
     private int fragments;
+    private boolean hasWrite;
     private Names names;
 
     // How far lines are counted.
@@ -216,6 +217,14 @@ final class Source {
 
     int nextFragment() {
         return fragments++;
+    }
+
+    void noteWrite() {
+        hasWrite = true;
+    }
+
+    boolean hasWrite() {
+        return hasWrite;
     }
 
     int fragments() {

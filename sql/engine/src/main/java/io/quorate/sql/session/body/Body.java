@@ -242,6 +242,11 @@ final class Body implements BodyRunner {
     }
 
     @Override
+    public void expectWrite() {
+        transactions.guard().readLocks().expectWrite();
+    }
+
+    @Override
     public void showTransitionTables(TriggerCall call) {
         trigger = call;
     }

@@ -9,6 +9,7 @@ import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.ReadLocks;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,6 +25,7 @@ final class Batch {
 
     private final SessionScope session;
     private final SessionTransaction transactions;
+    private final ReadLocks readLocks;
     private final StatementPlanner planner;
     private final Schema schema;
     private final List<Candidate> statements = new ArrayList<>(1);
@@ -43,6 +45,7 @@ final class Batch {
         this.planner = planner;
         this.schema = schema;
         transactions = session.transactions();
+        readLocks = transactions.guard().readLocks();
     }
 
     List<Candidate> statements() {
@@ -78,6 +81,7 @@ final class Batch {
             isAdmitted =
                     bytes <= BYTES_MAX
                             && !statement.plan().locks().hasOnDemandMembers()
+                            && (!statement.writes() || readLocks.tryBeginWriting())
                             && tryLock(statement.plan().locks().all())
                             && transactions
                                     .guard()
@@ -112,9 +116,9 @@ final class Batch {
     private boolean tryLock(List<NestedTables.Lock> wanted) {
         SessionLocks locks = transactions.locks();
         for (NestedTables.Lock lock : wanted) {
-            if ((!locks.holds(lock.tag(), lock.mode())
-                            && locks.isContended(lock.tag(), lock.mode()))
-                    || !locks.tryLock(lock.tag(), lock.mode(), SessionLocks.Scope.TRANSACTION)) {
+            TableLockMode mode = readLocks.modeOf(lock);
+            if ((!locks.holds(lock.tag(), mode) && locks.isContended(lock.tag(), mode))
+                    || !locks.tryLock(lock.tag(), mode, SessionLocks.Scope.TRANSACTION)) {
                 return false;
             }
         }
@@ -129,6 +133,22 @@ final class Batch {
         }
     }
 
+    /// Takes over the locks on the sequences that a leaf has used, which only its run shows. False if one of them is being
+    /// changed, or may have been since the delegate released it.
+    boolean lockSequences(ForwardReply reply) {
+        List<NestedTables.Lock> ofLeaf = reply.tableLocks();
+        if (ofLeaf == null) {
+            return true;
+        }
+        int held = transactions.locks().mark();
+        return tryLock(ofLeaf.stream().filter(lock -> isSequence(lock.table())).toList())
+                && (transactions.locks().mark() == held || transactions.guard().isNewest(schema));
+    }
+
+    private boolean isSequence(long relation) {
+        return schema.sequence(relation) != null;
+    }
+
     /// The transaction has adopted the leaf of this reply.
     void noteAdopted(ForwardReply reply) {
         List<NestedTables.Lock> locks = reply.tableLocks();
@@ -136,6 +156,14 @@ final class Batch {
             used = null;
         } else if (used != null) {
             used.addAll(locks);
+        }
+    }
+
+    /// Records the reads of the statements, once they have run.
+    void noteReads() {
+        for (Candidate statement : statements) {
+            readLocks.noteReads(schema, statement.plan().locks().all());
+            readLocks.noteReads(schema, statement.call().nested().locks());
         }
     }
 
@@ -149,7 +177,7 @@ final class Batch {
         int held = locks.mark();
         locks.releaseSince(
                 marks.getFirst().locks(),
-                (table, mode) -> !needed.contains(new NestedTables.Lock(table, mode)));
+                (table, mode) -> !needed.contains(ReadLocks.asPlanned(table, mode)));
         if (locks.mark() < held) {
             Map<Long, Integer> written = new TreeMap<>(transactions.guard().markWritten());
             written.keySet()
@@ -161,6 +189,7 @@ final class Batch {
 
     private void restore(Mark mark) {
         transactions.guard().restoreWritten(mark.written());
-        transactions.locks().rollbackTo(mark.locks());
+        // The locks on sequences come last, but belong to the statements that have run.
+        transactions.locks().releaseSince(mark.locks(), (relation, _) -> !isSequence(relation));
     }
 }

@@ -575,6 +575,7 @@ public final class Forwarder implements TransactionListener {
             hasReturnedEarly = true;
         }
         batch.keepFirst(results.size());
+        batch.noteReads();
         batch.releaseUnused();
         return results.isEmpty() ? null : results.getFirst();
     }

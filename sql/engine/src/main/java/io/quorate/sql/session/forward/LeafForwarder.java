@@ -246,7 +246,7 @@ final class LeafForwarder {
         if (delta == null) {
             return false;
         }
-        if (reply.results().isEmpty()) {
+        if (reply.results().isEmpty() || !batch.lockSequences(reply)) {
             fork.discard(delta);
             return false;
         }

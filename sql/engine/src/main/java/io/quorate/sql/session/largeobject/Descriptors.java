@@ -26,6 +26,8 @@ final class Descriptors implements TransactionListener {
     /// How many the session has opened.
     private long opened;
 
+    private boolean hasRead;
+
     /// @param view what it reads; null for the current content
     /// @param serial how many were opened before it
     record Descriptor(
@@ -73,6 +75,15 @@ final class Descriptors implements TransactionListener {
         return descriptor;
     }
 
+    void noteRead() {
+        hasRead = true;
+    }
+
+    /// Whether the transaction has read the bytes or the size of some object.
+    boolean hasRead() {
+        return hasRead;
+    }
+
     void move(long number, Descriptor old, long position) {
         open =
                 open.with(
@@ -108,6 +119,7 @@ final class Descriptors implements TransactionListener {
 
     @Override
     public void endTransaction(boolean committed) {
+        hasRead = false;
         if (!open.isEmpty()) {
             restore(PersistentTreeMap.empty());
         }

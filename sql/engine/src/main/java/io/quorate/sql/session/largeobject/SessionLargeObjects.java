@@ -16,11 +16,13 @@ import io.quorate.sql.session.largeobject.Descriptors.Descriptor;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -90,17 +92,17 @@ public final class SessionLargeObjects {
 
         @Override
         public void unlink(long oid) {
-            change(
-                    oid,
-                    object -> {
-                        object.requireOwner(session.principal());
-                        store.delete(oid);
-                    });
+            change(() -> {
+                store.lock(oid).requireOwner(session.principal());
+                store.delete(oid);
+                return oid;
+            });
             descriptors.closeAll(each -> each.oid() == oid);
         }
 
         @Override
         public ByteSlice get(long oid, long position, int length) {
+            descriptors.noteRead();
             return nested(
                     true,
                     () -> {
@@ -188,6 +190,7 @@ public final class SessionLargeObjects {
         }
 
         private <T> T readThrough(Descriptor open, Supplier<T> read) {
+            descriptors.noteRead();
             Transaction.View view = open.view();
             if (view == null) {
                 return readCurrent(read);
@@ -211,9 +214,21 @@ public final class SessionLargeObjects {
                     });
         }
 
+        /// Changes an object's bytes. After a read, the position or the bytes may derive from the current version, so the change
+        /// fails if it has to wait for a newer one.
         private void change(long oid, Consumer<LargeObject> work) {
+            Timestamp current =
+                    descriptors.hasRead()
+                            ? nested(
+                                            false,
+                                            () ->
+                                                    store.inStatement(() ->
+                                                            Optional.ofNullable(
+                                                                    store.lastWriter(oid))))
+                                    .orElse(null)
+                            : null;
             change(() -> {
-                work.accept(store.lock(oid));
+                work.accept(store.lock(oid, current));
                 return oid;
             });
         }
@@ -225,6 +240,7 @@ public final class SessionLargeObjects {
                         "cannot change a large object in a read-only transaction");
             }
             requireSessionTransaction.run();
+            session.transactions().guard().readLocks().beginWriting();
             return nested(false, () -> store.inStatement(work));
         }
 

@@ -121,6 +121,10 @@ final class Admission {
             if (active.readsPast()) {
                 return schema;
             }
+            long waits = locks.waits();
+            if (plan.physical().writes()) {
+                guard.readLocks().beginWriting();
+            }
             List<Lock> named = plan.locks().named();
             if (first != null && !named.contains(first)) {
                 // Another relation has taken the name.
@@ -128,7 +132,6 @@ final class Admission {
             }
             first = named.isEmpty() ? null : named.getFirst();
 
-            long waits = locks.waits();
             Lock refused = take(plan.locks(), statement.canRestart(), releases == 0);
             if (refused != null) {
                 if (++releases <= RELEASES_MAX) {
@@ -192,7 +195,7 @@ final class Admission {
 
     private @Nullable Lock tryLock(List<Lock> wanted) {
         for (Lock lock : wanted) {
-            if (!locks.tryLock(lock.tag(), lock.mode(), SessionLocks.Scope.TRANSACTION)) {
+            if (!guard.tryLock(lock)) {
                 return lock;
             }
         }

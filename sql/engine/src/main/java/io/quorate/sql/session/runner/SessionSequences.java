@@ -189,8 +189,7 @@ public final class SessionSequences {
 
     /// Needs no privilege.
     long nextIdentity(Schema schema, long oid, InternalTransaction transaction) {
-        SequenceDescriptor sequence = find(schema, oid);
-        requireWritable("nextval()", sequence);
+        SequenceDescriptor sequence = lockToWrite("nextval()", find(schema, oid));
         if (!mayDraw && !cache.has(sequence)) {
             throw new QuorateException(ErrorCode.SERIALIZATION_FAILURE, "no value was drawn ahead");
         }
@@ -226,8 +225,7 @@ public final class SessionSequences {
     void set(Schema schema, long oid, long value, boolean called) {
         SequenceDescriptor sequence = find(schema, oid);
         session.principal().require(Right.UPDATE, Securable.of(sequence));
-        requireWritable("setval()", sequence);
-        cache.set(sequence, value, called);
+        cache.set(lockToWrite("setval()", sequence), value, called);
         if (called) {
             currentValues.put(oid, value);
         }
@@ -265,13 +263,15 @@ public final class SessionSequences {
         }
     }
 
-    private void requireWritable(String function, SequenceDescriptor sequence) {
+    /// Locks the sequence, and returns its newest definition.
+    private SequenceDescriptor lockToWrite(String function, SequenceDescriptor sequence) {
         if (session.transactions().active().isReadOnly()
                 && !Schema.isTemporary(sequence.schema())) {
             throw new QuorateException(
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
                     "cannot execute " + function + " in a read-only transaction");
         }
+        return session.transactions().guard().lockSequence(sequence);
     }
 
     private static SequenceDescriptor find(Schema schema, long oid) {

@@ -7,6 +7,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.lease.SchemaPin;
@@ -41,6 +42,7 @@ public final class SchemaGuard {
     private final TemporaryObjects temporary;
     private final SchemaPublisher publisher;
     private final ActiveTransaction active;
+    private final ReadLocks readLocks;
     private @Nullable SchemaPin pin;
 
     /// Null unless the transaction keeps its snapshot.
@@ -68,6 +70,11 @@ public final class SchemaGuard {
         this.publisher = publisher;
         this.active = active;
         this.schemas = schemas;
+        readLocks = new ReadLocks(schemas, locks, active, temporary.database());
+    }
+
+    public ReadLocks readLocks() {
+        return readLocks;
     }
 
     /// The schema to bind statements against.
@@ -100,6 +107,7 @@ public final class SchemaGuard {
     }
 
     public void beginClientStatement() {
+        readLocks.beginClientStatement();
         if (fixed != null) {
             fixed.forgetCalls();
         }
@@ -165,7 +173,38 @@ public final class SchemaGuard {
     /// Waits for a table lock.
     public void lock(NestedTables.Lock lock) {
 
-        locks.lock(lock.tag(), lock.mode(), SessionLocks.Scope.TRANSACTION);
+        locks.lock(lock.tag(), readLocks.modeOf(lock), SessionLocks.Scope.TRANSACTION);
+    }
+
+    /// Takes a table lock unless that means waiting for another session.
+    public boolean tryLock(NestedTables.Lock lock) {
+        return locks.tryLock(lock.tag(), readLocks.modeOf(lock), SessionLocks.Scope.TRANSACTION);
+    }
+
+    /// Locks a sequence against schema changes until the transaction ends, and returns its newest definition. An older one may
+    /// name a counter that a restart has replaced.
+    public SequenceDescriptor lockSequence(SequenceDescriptor bound) {
+        if (Schema.isTemporary(bound.schema())) {
+            return bound;
+        }
+        long waits = locks.waits();
+        lock(new NestedTables.Lock(bound.oid(), TableLockMode.ROW_EXCLUSIVE));
+        catchUpAfter(waits);
+        SchemaTransaction own = active.changes();
+        Catalog newest =
+                own != null && own.isOpen() ? own.over(schemas.catalog()) : schemas.catalog();
+        SequenceDescriptor sequence =
+                newest.objects(temporary.database()).sequences().get(bound.oid());
+        if (sequence == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_TABLE, "relation \"" + bound.name() + "\" does not exist");
+        }
+        return sequence;
+    }
+
+    /// Whether this schema is the node's newest, and leased.
+    public boolean isNewest(Schema bound) {
+        return schemas.leases().isLeased(bound.catalog());
     }
 
     /// Whether the session may have waited for a lock. If so, this reads the catalog: the holder may have committed a change
@@ -218,7 +257,11 @@ public final class SchemaGuard {
                         : !mustAdvance(bound, plan))
                 && !(isFirstTry && isOutdated(bound))
                 && pinAll(bound, written, checked)) {
+            if (fixed != null || ofCaller != null) {
+                readLocks.requireCurrentStorage(read);
+            }
             noteReads(bound, read);
+            noteLockedReads(bound, plan);
             return true;
         }
         SchemaTransaction own = active.changes();
@@ -229,7 +272,12 @@ public final class SchemaGuard {
         return false;
     }
 
-    /// As above, for work that reads tables without a plan.
+    private void noteLockedReads(Schema bound, CompiledPlan plan) {
+        readLocks.noteReads(bound, plan.locks().named());
+        readLocks.noteReads(bound, plan.locks().implied());
+    }
+
+    /// As [#admit], for work that reads tables without a plan.
     public boolean admit(
             Schema bound, List<TableDescriptor> scanned, InternalTransaction transaction) {
         boolean isValid =
@@ -373,8 +421,13 @@ public final class SchemaGuard {
         return now;
     }
 
+    /// Whether a read without a snapshot counts. If so, it is recorded.
     public boolean isStillCurrent(Catalog admitted, CompiledPlan plan) {
-        return !areBeingChanged(plan.locks().views()) && schemas.leases().isLeasedNow(admitted);
+        if (areBeingChanged(plan.locks().views()) || !schemas.leases().isLeasedNow(admitted)) {
+            return false;
+        }
+        noteLockedReads(temporary.over(admitted), plan);
+        return true;
     }
 
     /// A view has no write block. Its lock shows that a change may have committed which this node has yet to learn of.
@@ -603,5 +656,6 @@ public final class SchemaGuard {
         fixed = null;
         loaded = null;
         pinsReads = false;
+        readLocks.endTransaction();
     }
 }

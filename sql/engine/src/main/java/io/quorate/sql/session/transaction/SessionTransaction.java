@@ -148,6 +148,7 @@ public record SessionTransaction(
                 });
         undo.register(savepoint, guard::markWritten, guard::restoreWritten);
         undo.register(savepoint, locks::mark, locks::rollbackTo);
+        undo.register(savepoint, guard.readLocks()::mark, guard.readLocks()::rollbackTo);
         undo.register(
                 Set.of(UndoLog.Scope.ROW_RETRY, UndoLog.Scope.SCHEMA_RETRY),
                 locks::statementMark,

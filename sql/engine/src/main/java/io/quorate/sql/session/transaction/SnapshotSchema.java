@@ -8,6 +8,8 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.lock.SessionLocks;
@@ -22,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -119,12 +122,33 @@ final class SnapshotSchema {
         if (now == null || !isIn(now.catalog(), table)) {
             return false;
         }
+        TableDescriptor then = ofSnapshot.table(table.oid());
+        if (isScanned && then != null && readsRowsOf(table, then)) {
+            return true;
+        }
         // A partition that shared the storage of its table had rows, but no descriptor.
         if (ofSnapshot.schema(database).relation(table.oid()) != null) {
             return table.isPartitioned();
         }
         return (!isScanned || table.inheritance().isPartition())
                 && isEmptyAt(now.snapshot(), table);
+    }
+
+    /// Whether a plan for the newer version of a table reads the rows and index entries of the older one correctly.
+    private static boolean readsRowsOf(TableDescriptor newer, TableDescriptor older) {
+        for (ColumnDescriptor column : newer.visibleColumns()) {
+            int position = older.positionOf(column.id());
+            ColumnDescriptor old = position < 0 ? null : older.columns().get(position);
+            boolean hasValues = old == null ? column.missing() != null : old.notNull();
+            if ((column.notNull() && !hasValues)
+                    || (old != null && !old.type().equals(column.type()))) {
+                return false;
+            }
+        }
+        return older.validIndexes().containsAll(newer.validIndexes())
+                && older.inheritance().parents().equals(newer.inheritance().parents())
+                && Objects.equals(older.inheritance().bound(), newer.inheritance().bound())
+                && Objects.equals(older.partitioning(), newer.partitioning());
     }
 
     /// A bulk load writes keys before its table is committed.
@@ -197,17 +221,58 @@ final class SnapshotSchema {
         if (changed.stream().anyMatch(this::isUsed)) {
             throw SchemaPin.schemaChanged();
         }
-        advanced = new Advanced(newest, snapshot);
+        advanced = new Advanced(withoutNewIndexes(newest), snapshot);
         empty.clear();
     }
 
-    /// How statements reach a table. After any other change they still find it, and [#covers] refuses it.
+    /// Hides from the planner the indexes that have no entries in the snapshot. Unique ones stay, since foreign keys and ON
+    /// CONFLICT look for them.
+    private Catalog withoutNewIndexes(Catalog newest) {
+        Catalog result = newest;
+        for (Change<Long, TableDescriptor> change :
+                newest.objects(database)
+                        .tables()
+                        .changesSince(ofSnapshot.objects(database).tables())) {
+            TableDescriptor then = change.before();
+            TableDescriptor now = change.after();
+            if (then == null || now == null || now.isPartitioned()) {
+                continue;
+            }
+            List<IndexDescriptor> indexes =
+                    now.secondary().stream()
+                            .map(index ->
+                                    index.isValid()
+                                                    && !index.unique()
+                                                    && !then.secondary().contains(index)
+                                            ? index.withState(IndexDescriptor.State.WRITE_ONLY)
+                                            : index)
+                            .toList();
+            if (!indexes.equals(now.secondary())) {
+                result =
+                        result.with(
+                                database,
+                                result.objects(database)
+                                        .with(
+                                                now.change()
+                                                        .version(now.version())
+                                                        .secondary(indexes)
+                                                        .build()));
+            }
+        }
+        return result;
+    }
+
+    /// How statements reach a table. After any other change they still find it, and [#covers] decides.
     private static List<Object> identityOf(TableDescriptor table) {
         return List.of(table.schema(), table.name(), table.inheritance().parents());
     }
 
     private boolean isUsed(long relation) {
-        return Stream.of(TableLockMode.READ, TableLockMode.ROW_SHARE, TableLockMode.ROW_EXCLUSIVE)
+        return Stream.of(
+                        TableLockMode.READ,
+                        TableLockMode.ACCESS_SHARE,
+                        TableLockMode.ROW_SHARE,
+                        TableLockMode.ROW_EXCLUSIVE)
                 .anyMatch(mode -> locks.holds(LockTag.relation(relation), mode));
     }
 

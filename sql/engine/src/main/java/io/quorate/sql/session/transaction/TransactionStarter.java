@@ -95,6 +95,7 @@ public final class TransactionStarter {
         active.applyLockTimeout();
         SchemaTransaction own = active.changes();
         if (own == null) {
+            guard.readLocks().beginWriting();
             own =
                     new SchemaTransaction(
                             schemas,

@@ -289,7 +289,9 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public List<OutputColumn> columnsOf(Query query) {
-        return planner.plan(query, session.schema(), DeclaredParameters.NONE).physical().columns();
+        CompiledPlan plan = planner.plan(query, session.schema(), DeclaredParameters.NONE);
+        plan.locks().named().forEach(lock -> changes().lockToRead(lock.table()));
+        return plan.physical().columns();
     }
 
     @Override
