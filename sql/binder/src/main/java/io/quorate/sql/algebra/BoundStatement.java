@@ -147,7 +147,7 @@ public sealed interface BoundStatement {
         }
     }
 
-    /// As [#mapSource], and also for the WITH queries of a change and the subqueries in SET.
+    /// As [#mapSource], and also for the WITH queries of a change and the subqueries in its other clauses.
     default BoundStatement mapQueries(UnaryOperator<Rel> mapping) {
         return map(mapping, mapping);
     }
@@ -164,17 +164,47 @@ public sealed interface BoundStatement {
                 .toList();
     }
 
-    private static List<Assignment> mapSubqueries(
-            List<Assignment> assignments, UnaryOperator<Rel> mapping) {
-        UnaryOperator<Expr> inQuery =
+    private static Expr mapSubqueries(Expr expr, UnaryOperator<Rel> mapping) {
+        return Exprs.rewrite(
+                expr,
                 each ->
                         each instanceof Expr.Subquery subquery
                                 ? subquery.withQuery(
                                         mapping.apply(subquery.query()), subquery.type())
-                                : each;
+                                : each);
+    }
+
+    private static List<Assignment> mapSubqueries(
+            List<Assignment> assignments, UnaryOperator<Rel> mapping) {
         return assignments.stream()
-                .map(each -> new Assignment(each.position(), Exprs.rewrite(each.value(), inQuery)))
+                .map(each -> new Assignment(each.position(), mapSubqueries(each.value(), mapping)))
                 .toList();
+    }
+
+    private static List<Expr> mapRow(List<Expr> row, UnaryOperator<Rel> mapping) {
+        return row.stream().map(each -> mapSubqueries(each, mapping)).toList();
+    }
+
+    private static BoundConflict mapConflict(BoundConflict conflict, UnaryOperator<Rel> mapping) {
+        return new BoundConflict(
+                conflict.arbiters,
+                conflict.inferred,
+                conflict.updates,
+                mapSubqueries(conflict.assignments, mapping),
+                conflict.where == null ? null : mapSubqueries(conflict.where, mapping));
+    }
+
+    private static MergeBranch mapBranch(MergeBranch branch, UnaryOperator<Rel> mapping) {
+        return new MergeBranch(
+                branch.matched,
+                branch.condition == null ? null : mapSubqueries(branch.condition, mapping),
+                switch (branch.action) {
+                    case MergeAction.Update update ->
+                            new MergeAction.Update(mapSubqueries(update.assignments, mapping));
+                    case MergeAction.Insert insert ->
+                            new MergeAction.Insert(mapRow(insert.row, mapping));
+                    case MergeAction.Delete _, MergeAction.Nothing _ -> branch.action;
+                });
     }
 
     private BoundStatement map(UnaryOperator<Rel> mapping, UnaryOperator<Rel> others) {
@@ -186,10 +216,10 @@ public sealed interface BoundStatement {
                             mapTables(insert.with, others),
                             insert.table,
                             mapping.apply(insert.source),
-                            insert.conflict,
+                            insert.conflict == null ? null : mapConflict(insert.conflict, others),
                             insert.reached,
                             insert.returns,
-                            insert.returning,
+                            mapRow(insert.returning, others),
                             insert.columns,
                             insert.parameterTypes);
             case BoundUpdate update ->
@@ -200,7 +230,7 @@ public sealed interface BoundStatement {
                             mapSubqueries(update.assignments, others),
                             update.reached,
                             update.returns,
-                            update.returning,
+                            mapRow(update.returning, others),
                             update.columns,
                             update.parameterTypes);
             case BoundDelete delete ->
@@ -210,7 +240,7 @@ public sealed interface BoundStatement {
                             mapping.apply(delete.source),
                             delete.reached,
                             delete.returns,
-                            delete.returning,
+                            mapRow(delete.returning, others),
                             delete.columns,
                             delete.parameterTypes);
             case BoundMerge merge ->
@@ -218,10 +248,10 @@ public sealed interface BoundStatement {
                             mapTables(merge.with, others),
                             merge.table,
                             mapping.apply(merge.source),
-                            merge.branches,
+                            merge.branches.stream().map(each -> mapBranch(each, others)).toList(),
                             merge.reached,
                             merge.returns,
-                            merge.returning,
+                            mapRow(merge.returning, others),
                             merge.columns,
                             merge.parameterTypes);
         };

@@ -73,7 +73,7 @@ final class SessionScriptTest {
         return repeated(1).map(script -> test(script, " from disk", () -> runFromDisk(script)));
     }
 
-    private static Stream<Path> scripts() throws IOException {
+    static Stream<Path> scripts() throws IOException {
         try (Stream<Path> files = Files.list(folder())) {
             return files.filter(SessionScriptTest::isChosen).sorted().toList().stream();
         }
@@ -118,7 +118,7 @@ final class SessionScriptTest {
         }
     }
 
-    private static void createDatabase(QuorateSql engine, Path script) throws IOException {
+    static void createDatabase(QuorateSql engine, Path script) throws IOException {
         String first = Files.readAllLines(script).getFirst();
         if (first.startsWith("# Database:")) {
             try (Session session = engine.open(QuorateSql.SUPERUSER, "postgres", Map.of())) {

@@ -37,7 +37,7 @@ final class Sisters {
         session.takeNotices();
     }
 
-    private static boolean isPlanned(String sql) {
+    static boolean isPlanned(String sql) {
         try {
             return PLANNED.contains(new Lexer(sql).next().text());
         } catch (QuorateException refused) {

@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.algebra.Expr.Subquery;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.Rels;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -111,10 +112,17 @@ public final class ScalarCompiler {
         };
     }
 
-    /// EXISTS does not evaluate the select list of its query.
+    private static boolean hasVolatileCalls(Rel rel) {
+        return rel instanceof Rel.Filter having
+                ? hasVolatileCalls(having.input())
+                : (rel instanceof Rel.Aggregate || rel instanceof Rel.Window)
+                        && Rels.isVolatile(rel);
+    }
+
+    /// EXISTS does not evaluate the select list of its query, unless that has aggregates or window calls with side effects.
     private static Rel withoutOutputs(Rel query) {
         return switch (query) {
-            case Rel.Project project ->
+            case Rel.Project project when !hasVolatileCalls(project.input()) ->
                     new Rel.Project(
                             project.input(),
                             project.expressions().stream()

@@ -479,6 +479,7 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller {
                         bound ->
                                 closure.placed(
                                         new Expr.PendingAggregate(bound),
+                                        expressions.scope(),
                                         expressions.place(),
                                         position));
     }

@@ -11,7 +11,6 @@ import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Grouping;
 import io.quorate.sql.bind.scope.OpenLiterals;
-import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.function.resolve.CommonType;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
@@ -66,7 +65,7 @@ final class CompoundBinder {
         return switch (compound) {
             case Compound.Case branches -> branches(branches);
             case Compound.Coalesce coalesce -> {
-                List<Expr> bound = coalesced(coalesce.arguments());
+                List<Expr> bound = expressions.bindAll(coalesce.arguments());
                 OpenLiterals literals = expressions.binding().literals();
                 // Only folding keeps an aggregate behind a constant from being computed.
                 if (bound.getFirst() instanceof Expr.Parameter first
@@ -111,7 +110,11 @@ final class CompoundBinder {
         return expressions
                 .scope()
                 .closure()
-                .placed(new Expr.PendingGrouping(arguments), expressions.place(), position);
+                .placed(
+                        new Expr.PendingGrouping(arguments),
+                        expressions.scope(),
+                        expressions.place(),
+                        position);
     }
 
     /// The type of values that have been brought to a common one. Each may still have a modifier of its own.
@@ -142,20 +145,6 @@ final class CompoundBinder {
     private Expr branches(Compound.Case expression) {
         Expression operand = expression.operand();
         return operand == null ? searched(expression) : branchesOf(expression, operand);
-    }
-
-    /// `a = coalesce(1, a)` can use an index only once it is folded, which takes the literal's value.
-    private List<Expr> coalesced(List<Expression> arguments) {
-        Expression first =
-                arguments.getFirst() instanceof Expression.Cast cast
-                        ? cast.operand()
-                        : arguments.getFirst();
-        boolean folds =
-                first instanceof Expression.NumberLiteral
-                        || first instanceof Expression.StringLiteral;
-        return folds && expressions.place() == Place.WHERE
-                ? expressions.binding().literals().closed(() -> expressions.bindAll(arguments))
-                : expressions.bindAll(arguments);
     }
 
     private Expr searched(Compound.Case expression) {

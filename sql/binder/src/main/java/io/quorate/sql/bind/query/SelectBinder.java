@@ -106,9 +106,7 @@ final class SelectBinder {
                         distinctOn(select, outputs, scope));
         requireComparableKeys(block, groupBy);
         boolean grouped =
-                select.groupBy() != null
-                        || having != null
-                        || expressions(block).anyMatch(Grouping::hasAggregate);
+                select.groupBy() != null || having != null || scope.closure().hasAggregateIn(scope);
         boolean windowed = expressions(block).anyMatch(Windowing::hasWindow);
         String unlockable = unlockableClause(select, grouped, windowed);
         if (unlockable != null) {

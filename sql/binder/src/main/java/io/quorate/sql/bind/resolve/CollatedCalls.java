@@ -251,14 +251,28 @@ public record CollatedCalls(Binding binding) {
 
     private Expr collationFor(Derivation derivation, Expr.Call call) {
         Collation collation = derivation.collation();
-        if (!derivation.isDetermined()) {
-            return Expr.Constant.nullOf(SqlType.TEXT);
+        if (derivation.isDetermined() && collation == null) {
+            return call;
         }
         BindContext context = binding.context();
-        return collation == null
-                ? call
-                : new Expr.Constant(
-                        CollationNames.quoted(collation, context.schema(), context.searchPath()),
-                        SqlType.TEXT);
+        String name =
+                derivation.isDetermined() && collation != null
+                        ? CollationNames.quoted(collation, context.schema(), context.searchPath())
+                        : null;
+        // The operand stays, for its sets and side effects.
+        Expr value = call.children().getFirst();
+        Callee written = call.callee();
+        Callee known =
+                new Callee(
+                        written.oid(),
+                        written.name(),
+                        null,
+                        List.of(value.type(), SqlType.TEXT),
+                        SqlType.TEXT,
+                        false,
+                        false,
+                        written.volatility(),
+                        (_, arguments) -> arguments[1]);
+        return new Expr.Call(known, List.of(value, new Expr.Constant(name, SqlType.TEXT)));
     }
 }

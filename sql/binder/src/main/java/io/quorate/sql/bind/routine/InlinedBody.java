@@ -2,7 +2,6 @@ package io.quorate.sql.bind.routine;
 
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.FieldAccess;
 import io.quorate.sql.bind.scope.BindContext;
@@ -99,9 +98,7 @@ final class InlinedBody {
                 && caller.inlined().size() < DEPTH_MAX
                 && !caller.inlined().contains(routine.oid())
                 && caller.expressions() < STATEMENT_EXPRESSIONS_MAX
-                && call.children().stream()
-                        .noneMatch(
-                                each -> SetFunctions.occurIn(each) || Exprs.hasSideEffects(each));
+                && call.children().stream().noneMatch(SetFunctions::occurIn);
     }
 
     TypedRoutine routine() {

@@ -41,6 +41,7 @@ public record InlinedTable(Rel rows, Expr result) {
                 || call.callee().strict()
                 || call.callee().volatility() == Volatility.VOLATILE
                 || Exprs.containsSubquery(call)
+                || Exprs.hasSideEffects(call)
                 || caller.context().role() == null) {
             return null;
         }

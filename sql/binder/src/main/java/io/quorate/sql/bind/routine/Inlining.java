@@ -3,6 +3,7 @@ package io.quorate.sql.bind.routine;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.Certainty;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.bind.resolve.Coercer;
@@ -25,7 +26,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Replaces the call of a SQL function whose body is one expression by that expression. It is then folded, matched with
-/// indexes and pushed down like any other. Where that could change a result or an error, the call stays.
+/// indexes and pushed down like any other. As in PostgreSQL, an argument then runs only where the body reaches it.
 public final class Inlining {
 
     /// An argument that the body uses more than once may have this many nodes.
@@ -152,14 +153,16 @@ public final class Inlining {
             boolean isCheap =
                     !Exprs.containsSubquery(argument)
                             && !Exprs.callsRoutine(argument)
+                            && !Exprs.isVolatile(argument)
                             && (count(argument, _ -> true) <= REPEATED_NODES_MAX
                                     || (argument instanceof Expr.Row
                                             && argument.children().stream()
                                                     .allMatch(Expr.Leaf.class::isInstance)));
-            // Arguments are computed once each, before the body.
+            // An unused argument is dropped, unless PostgreSQL would report its error while
+            // folding.
             if (Exprs.any(argument, Expr.DomainValue.class::isInstance)
                     || (uses > 1 && !isCheap)
-                    || (uses == 0 && (callee.strict() || !(argument instanceof Expr.Constant)))) {
+                    || (uses == 0 && (callee.strict() || Certainty.isComputedConstant(argument)))) {
                 return false;
             }
         }

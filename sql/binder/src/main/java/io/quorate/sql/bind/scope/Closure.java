@@ -7,7 +7,10 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The border of a subquery: what is named inside and lives outside becomes an argument.
@@ -15,6 +18,7 @@ public final class Closure {
     private final @Nullable Scope outer;
     private final Place place;
     private final List<Expr> arguments = new ArrayList<>();
+    private final Set<Scope> aggregated = Collections.newSetFromMap(new IdentityHashMap<>(0));
     private boolean passesAggregates;
 
     /// Of a whole statement, with nothing around it.
@@ -37,7 +41,9 @@ public final class Closure {
     /// Where an aggregate is computed that was written inside at `inner`: by the innermost query one of
     /// whose columns it reads, as SQL has it, and so perhaps outside. 42803 where its place forbids it.
     /// The same holds for `GROUPING(…)`.
-    public Expr placed(Expr aggregate, Place inner, int position) {
+    ///
+    /// @param block the scope in which it was written
+    public Expr placed(Expr aggregate, Scope block, Place inner, int position) {
         boolean own = Exprs.any(aggregate, each -> each instanceof Expr.ColumnRef);
         if (own
                 || outer == null
@@ -49,6 +55,7 @@ public final class Closure {
                         position);
             }
             inner.requireAggregates(position);
+            aggregated.add(block);
             return aggregate;
         }
         Expr outside =
@@ -62,7 +69,12 @@ public final class Closure {
             Place.AGGREGATE.requireAggregates(position);
         }
         passesAggregates = true;
-        return capture(outer.closure().placed(outside, place, position));
+        return capture(outer.closure().placed(outside, outer, place, position));
+    }
+
+    /// Whether an aggregate was placed in a query block. That groups the block, even if binding has since dropped the aggregate.
+    public boolean hasAggregateIn(Scope block) {
+        return aggregated.contains(block);
     }
 
     /// The expression inside that stands for `outside`, which is one over the rows around.

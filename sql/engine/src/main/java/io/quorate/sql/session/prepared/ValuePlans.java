@@ -50,11 +50,30 @@ final class ValuePlans {
     }
 
     Chosen choose(CompiledPlan generic, @Nullable Object[] values) {
-        CompiledPlan simplified = ofClass(generic, generic.physical().byConstants(), values, false);
+        CompiledPlan simplified = simplified(generic, values);
         CompiledPlan pruned = pruned(simplified, values);
-        CompiledPlan plan =
-                ofClass(pruned, pruned.physical().bySelectivity(), values, pruned != simplified);
+        CompiledPlan plan = estimated(pruned, values, pruned != simplified);
         return new Chosen(plan, simplified != generic || plan != pruned);
+    }
+
+    /// Repeats the step for constants until it finds nothing new: once `coalesce($1, a) = 0` has become `$1 = 0`, that can be decided too.
+    private CompiledPlan simplified(CompiledPlan generic, @Nullable Object[] values) {
+        CompiledPlan plan = generic;
+        List<?> previous = null;
+        while (true) {
+            ValueDependence dependence = plan.physical().byConstants();
+            List<?> valueClass = dependence == null ? null : dependence.classOf(values);
+            if (dependence == null || valueClass == null || valueClass.equals(previous)) {
+                return plan;
+            }
+            plan =
+                    variant(
+                            plan,
+                            valueClass,
+                            values,
+                            planner -> planner.plan(dependence.statementFor(values)));
+            previous = valueClass;
+        }
     }
 
     /// The plan without the partitions that the run does not need, so that it does not lock them.
@@ -71,11 +90,8 @@ final class ValuePlans {
                 planner -> planner.planPruned(pruning.statement(), values, format));
     }
 
-    private CompiledPlan ofClass(
-            CompiledPlan plan,
-            @Nullable ValueDependence dependence,
-            @Nullable Object[] values,
-            boolean isPruned) {
+    private CompiledPlan estimated(CompiledPlan plan, @Nullable Object[] values, boolean isPruned) {
+        ValueDependence dependence = plan.physical().bySelectivity();
         List<?> valueClass = dependence == null ? null : dependence.classOf(values);
         if (dependence == null || valueClass == null) {
             return plan;

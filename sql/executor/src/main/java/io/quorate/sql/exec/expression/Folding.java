@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.expression;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.Expr;
@@ -14,6 +15,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.value.HeapSize;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Computes what is the same in every run when the plan is made. What fails is left to the run that
@@ -69,6 +71,29 @@ public final class Folding {
             }
         }
         return results;
+    }
+
+    /// Compiles an immutable expression over parameters. The function takes their values, and gives null where computing fails.
+    public static Function<@Nullable Object[], @Nullable Constant> overParameters(Expr expr) {
+        Evaluator evaluator =
+                ExpressionCompiler.evaluatorOf(
+                        Exprs.rewrite(
+                                expr,
+                                each ->
+                                        each instanceof Expr.Parameter parameter
+                                                ? new Expr.ColumnRef(
+                                                        parameter.index(), parameter.type())
+                                                : each));
+        return values -> {
+            try {
+                return new Constant(
+                        evaluator.evaluate(Frame.ofExpressions(PureContext.FOLDING), values),
+                        expr.type());
+            } catch (QuorateException refused) {
+                Cancellation.check();
+                return null;
+            }
+        };
     }
 
     /// The plan keeps the value.

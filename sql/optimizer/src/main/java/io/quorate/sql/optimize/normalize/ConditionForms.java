@@ -79,7 +79,7 @@ public final class ConditionForms {
                         });
     }
 
-    private static boolean comparesTruths(Expr.Call call) {
+    static boolean comparesTruths(Expr.Call call) {
         return (call.callee().isOperator("=") || call.callee().isOperator("<>"))
                 && call.callee().argumentTypes().stream().allMatch(SqlType.BOOL::sameTypeAs);
     }

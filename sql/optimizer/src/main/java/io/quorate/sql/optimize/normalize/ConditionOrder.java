@@ -21,6 +21,14 @@ public final class ConditionOrder {
 
     private ConditionOrder() {}
 
+    /// Orders conjuncts that come from several clauses. Only a routine makes them change places, and it still
+    /// [guards][GuardedConditions] those that overtake it.
+    public static List<Expr> merged(List<Expr> conjuncts) {
+        return conjuncts.stream().anyMatch(Exprs::callsRoutine)
+                ? Exprs.conjuncts(cheapFirst(Exprs.and(conjuncts)))
+                : conjuncts;
+    }
+
     static Expr cheapFirst(Expr condition) {
         List<Expr> ordered = Exprs.conjuncts(condition);
         ordered.sort(Comparator.comparingDouble(ConditionOrder::cost));
@@ -46,14 +54,21 @@ public final class ConditionOrder {
                                     instanceof RoutineImplementation routine ->
                             routine.cost();
                     case Expr.Call _, Expr.Cast _, Expr.IsDistinct _, Expr.NullIf _ -> 1;
-                    case Expr.InList list -> Math.min(list.values().size(), LIST_COST_MAX);
+                    case Expr.InList list -> listCost(list.values().size());
                     case Expr.QuantifiedArray _ -> 5;
                     case Expr.RowCompare compare -> compare.operators().size();
                     default -> 0;
                 };
+        double operands = 0;
         for (Expr child : expr.children()) {
-            own += cost(child, uncorrelatedCost);
+            operands += cost(child, uncorrelatedCost);
         }
-        return own;
+        // With literals in place of its parameters it would be a constant.
+        return own > 0 && operands == 0 && Parameters.decide(expr) ? 0 : own + operands;
+    }
+
+    /// The same for a list and for its padded form in a cached plan, which has 1, 4, 8, 16 … values.
+    private static int listCost(int size) {
+        return size <= 1 ? 1 : size <= 4 ? 2 : size <= 8 ? 5 : LIST_COST_MAX;
     }
 }

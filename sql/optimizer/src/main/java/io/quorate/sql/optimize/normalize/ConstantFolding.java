@@ -10,13 +10,22 @@ import io.quorate.sql.exec.expression.Folding;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Computes what does not depend on rows, and takes away what it decides against: branches of CASE that are
 /// never taken, filters that hold always, relations of which no row is left. PostgreSQL does the same
 /// (`eval_const_expressions`), so that a mistake in such a part is never noticed.
+///
+/// The variants of a cached plan are folded by the same rules, with [Fact]s in place of constants. So a rule that removes an operand
+/// must learn about values through [#is].
 public final class ConstantFolding {
-    private ConstantFolding() {}
+    /// Tells which facts hold; null if nothing is known of parameters.
+    private final @Nullable Predicate<Fact> facts;
+
+    ConstantFolding(@Nullable Predicate<Fact> facts) {
+        this.facts = facts;
+    }
 
     /// The relation and its inputs. Queries inside expressions and lateral sides are planned, and so folded,
     /// for themselves.
@@ -30,6 +39,9 @@ public final class ConstantFolding {
                         .mapExpressions(ConstantFolding::fold);
         if (folded instanceof Rel.Join join && Exprs.callsRoutine(join.condition())) {
             folded = join.mapExpressions(ConditionOrder::cheapFirst);
+        }
+        if (folded instanceof Rel.Project project) {
+            return DeadCalls.withoutSideEffects(project);
         }
         return folded instanceof Rel.Filter filter ? filtered(filter) : EmptyJoins.pruned(folded);
     }
@@ -45,10 +57,90 @@ public final class ConstantFolding {
     }
 
     public static Expr fold(Expr expr) {
+        return new ConstantFolding(null).simplified(expr);
+    }
+
+    /// Folds the condition of a filter or join, where NULL is as good as FALSE.
+    Expr condition(Expr expr) {
+        return truth(simplified(Certainty.filter(simplified(expr))));
+    }
+
+    /// Whether the value of a folded expression is known to be of this kind.
+    boolean is(Expr expr, Fact.Kind kind) {
+        if (expr instanceof Constant constant) {
+            return kind.holdsOf(constant.value());
+        }
+        return facts != null && foldsWithValues(expr) && facts.test(new Fact(expr, kind));
+    }
+
+    /// Whether it would become a constant if its parameters were constants.
+    private static boolean foldsWithValues(Expr expr) {
+        return !Exprs.any(
+                        expr,
+                        each ->
+                                each instanceof Expr.ColumnRef
+                                        || each instanceof Expr.Row
+                                        || Exprs.returnsSet(each))
+                && Parameters.decide(expr);
+    }
+
+    /// The value of a folded condition if that is known; else the condition.
+    private Expr truth(Expr expr) {
+        return is(expr, Fact.Kind.TRUE)
+                ? Constant.TRUE
+                : is(expr, Fact.Kind.FALSE)
+                        ? Constant.FALSE
+                        : is(expr, Fact.Kind.NULL) ? Constant.nullOf(SqlType.BOOL) : expr;
+    }
+
+    /// NULL for a folded operand that is known to compute it. A bare parameter is not tested: no open literal outside a list is NULL, and
+    /// the test would burden every statement.
+    private Expr nullIfKnown(Expr operand) {
+        Expr bare = operand;
+        while (bare instanceof Expr.Cast cast) {
+            bare = cast.operand();
+        }
+        return !(bare instanceof Expr.Leaf) && is(operand, Fact.Kind.NULL)
+                ? Constant.nullOf(operand.type())
+                : operand;
+    }
+
+    /// Puts constants in place of the operands whose values are known and may simplify the expression.
+    private Expr withKnownOperands(Expr expr) {
+        List<Expr> children = new ArrayList<>(expr.children());
+        if (expr instanceof Expr.And || expr instanceof Expr.Or) {
+            children.replaceAll(this::truth);
+        } else if (foldsWithValues(expr)) {
+            return expr;
+        } else if (expr instanceof Expr.Call call && call.callee().strict()) {
+            children.replaceAll(
+                    ConditionForms.comparesTruths(call) ? this::truth : this::nullIfKnown);
+        } else if (expr instanceof Expr.InList || expr instanceof Expr.Cast) {
+            children.set(0, nullIfKnown(children.getFirst()));
+        }
+        return expr.withChildren(children);
+    }
+
+    /// Any positive LIMIT in EXISTS is as good as 1, which [ConditionForms] removes.
+    private Expr withKnownLimit(Expr.Subquery subquery) {
+        return subquery.kind() == Expr.SubqueryKind.EXISTS
+                        && subquery.query() instanceof Rel.Limit limit
+                        && limit.limit() != null
+                        && is(limit.limit(), Fact.Kind.POSITIVE)
+                ? subquery.withQuery(
+                        new Rel.Limit(
+                                limit.input(), new Constant(1L, SqlType.INT8), limit.offset()),
+                        subquery.type())
+                : subquery;
+    }
+
+    Expr simplified(Expr expr) {
         return switch (expr) {
             case Expr.Case branches -> folded(branches);
             case Expr.CaseOf branches -> folded(branches);
             case Expr.Coalesce coalesce -> folded(coalesce);
+            case Expr.Subquery subquery when facts != null ->
+                    withKnownLimit(subquery).withChildren(foldAll(subquery.children()));
             default -> {
                 List<Expr> children = expr.children();
                 yield children.isEmpty() ? expr : folded(expr, foldAll(children));
@@ -57,24 +149,25 @@ public final class ConstantFolding {
     }
 
     /// The same list where nothing changed.
-    private static List<Expr> foldAll(List<Expr> expressions) {
+    private List<Expr> foldAll(List<Expr> expressions) {
         List<Expr> folded = new ArrayList<>(expressions.size());
         boolean changed = false;
         for (Expr expr : expressions) {
-            Expr each = fold(expr);
+            Expr each = simplified(expr);
             changed |= each != expr;
             folded.add(each);
         }
         return changed ? folded : expressions;
     }
 
-    private static Expr folded(Expr expr, List<Expr> children) {
-        Expr same = children == expr.children() ? expr : expr.withChildren(children);
+    private Expr folded(Expr expr, List<Expr> children) {
+        Expr rebuilt = children == expr.children() ? expr : expr.withChildren(children);
+        Expr same = facts == null ? rebuilt : withKnownOperands(rebuilt);
         return switch (same) {
             case Expr.And and -> decided(and, false);
             case Expr.Or or -> decided(or, true);
             case Expr.Call call when call.callee().returnsSet() -> call;
-            case Expr.Call call when isNull(call) -> Constant.nullOf(call.type());
+            case Expr.Call _, Expr.InList _ when isNull(same) -> Constant.nullOf(same.type());
             // What asks for a row's fields wants to see them.
             case Expr.Row row -> row;
             default -> computed(same);
@@ -103,9 +196,12 @@ public final class ConstantFolding {
     }
 
     /// Whether an argument makes it NULL, and no other fails.
-    private static boolean isNull(Expr.Call call) {
+    private boolean isNull(Expr call) {
         return Certainty.isNull(call)
-                && call.children().stream().noneMatch(Certainty::isComputedConstant);
+                && call.children().stream()
+                        .noneMatch(each ->
+                                Certainty.isComputedConstant(each)
+                                        && !is(each, Fact.Kind.NOT_NULL));
     }
 
     private static Expr computed(Expr expr) {
@@ -118,25 +214,25 @@ public final class ConstantFolding {
         return value == null ? expr : value;
     }
 
-    private static Expr folded(Expr.Case branches) {
+    private Expr folded(Expr.Case branches) {
         List<Expr> children = branches.children();
         int last = children.size() - 1;
         List<Expr> open = new ArrayList<>();
         for (int i = 0; i < last; i += 2) {
-            Expr condition = fold(children.get(i));
+            Expr condition = truth(simplified(children.get(i)));
             if (Exprs.isTrue(condition)) {
                 return ended(branches, open, children.get(i + 1));
             }
             if (!(condition instanceof Constant)) {
                 open.add(condition);
-                open.add(fold(children.get(i + 1)));
+                open.add(simplified(children.get(i + 1)));
             }
         }
         return ended(branches, open, children.get(last));
     }
 
-    private static Expr ended(Expr.Case branches, List<Expr> open, Expr otherwise) {
-        Expr result = fold(otherwise);
+    private Expr ended(Expr.Case branches, List<Expr> open, Expr otherwise) {
+        Expr result = simplified(otherwise);
         if (open.isEmpty()) {
             return result;
         }
@@ -144,15 +240,15 @@ public final class ConstantFolding {
         return branches.withChildren(open);
     }
 
-    private static Expr folded(Expr.CaseOf branches) {
+    private Expr folded(Expr.CaseOf branches) {
         List<Expr> children = branches.children();
-        Expr operand = fold(children.getFirst());
+        Expr operand = nullIfKnown(simplified(children.getFirst()));
         int last = children.size() - 1;
         List<Integer> kept = new ArrayList<>();
         List<Expr> open = new ArrayList<>(List.of(operand));
         Expr otherwise = children.get(last);
         for (int i = 1; i < last; i += 2) {
-            Expr candidate = fold(children.get(i));
+            Expr candidate = nullIfKnown(simplified(children.get(i)));
             Constant equal = compared(branches, i / 2, operand, candidate);
             if (equal != null && Exprs.isTrue(equal)) {
                 otherwise = children.get(i + 1);
@@ -161,11 +257,11 @@ public final class ConstantFolding {
             if (equal == null) {
                 kept.add(i / 2);
                 open.add(candidate);
-                open.add(fold(children.get(i + 1)));
+                open.add(simplified(children.get(i + 1)));
             }
         }
-        Expr result = fold(otherwise);
-        if (kept.isEmpty() && operand instanceof Constant) {
+        Expr result = simplified(otherwise);
+        if ((is(operand, Fact.Kind.NOT_NULL) || is(operand, Fact.Kind.NULL)) && kept.isEmpty()) {
             return result;
         }
         open.add(result);
@@ -173,7 +269,7 @@ public final class ConstantFolding {
     }
 
     /// Whether the operand equals a branch's value; null where that is not known before the run.
-    private static @Nullable Constant compared(
+    private @Nullable Constant compared(
             Expr.CaseOf branches, int branch, Expr operand, Expr candidate) {
         if (branches.equalities().get(branch).strict()
                 && (Certainty.isNull(operand) || Certainty.isNull(candidate))) {
@@ -185,7 +281,7 @@ public final class ConstantFolding {
                         List.of(branch),
                         List.of(operand, candidate, Constant.TRUE, Constant.FALSE),
                         SqlType.BOOL);
-        return computed(comparison) instanceof Constant equal ? equal : null;
+        return truth(computed(comparison)) instanceof Constant equal ? equal : null;
     }
 
     private static Expr with(Expr.CaseOf branches, List<Integer> kept, List<Expr> children) {
@@ -202,14 +298,17 @@ public final class ConstantFolding {
                 type);
     }
 
-    private static Expr folded(Expr.Coalesce coalesce) {
+    private Expr folded(Expr.Coalesce coalesce) {
         List<Expr> open = new ArrayList<>();
-        for (Expr child : coalesce.children()) {
-            Expr part = fold(child);
-            if (!(part instanceof Constant constant)) {
-                open.add(part);
-            } else if (constant.value() != null) {
-                open.add(part);
+        List<Expr> children = coalesce.children();
+        for (int i = 0; i < children.size(); i++) {
+            Expr part = simplified(children.get(i));
+            boolean isLast = i == children.size() - 1;
+            if ((!isLast || part instanceof Constant) && is(part, Fact.Kind.NULL)) {
+                continue;
+            }
+            open.add(part);
+            if (!isLast && is(part, Fact.Kind.NOT_NULL)) {
                 break;
             }
         }

@@ -10,6 +10,10 @@ public final class QueryNormalizer {
 
     public static Rel apply(Rel query, Set<PlannerRule> rules) {
         Rel folded = ConstantFolding.apply(VolatileOutputs.postponed(query));
+        Rel marked = ExcludedBranches.marked(folded, new ConstantFolding(null));
+        if (marked != folded) {
+            folded = ConstantFolding.apply(marked);
+        }
         Rel normalized =
                 rules.contains(PlannerRule.NORMALIZE_CONDITIONS)
                         ? ConditionForms.apply(folded)

@@ -7,8 +7,10 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.algebra.SortKey;
+import io.quorate.sql.algebra.WindowCall;
 import io.quorate.sql.optimize.metadata.Dependencies;
 import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.optimize.normalize.ConditionOrder;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.rel.JoinBlock;
@@ -33,7 +35,7 @@ import org.apache.calcite.rel.logical.LogicalProject;
 /// The last rewrite. Top-down, it tells each node which of its columns are read, and then:
 ///
 /// - gives each scan its filter and its columns;
-/// - replaces unread expressions and aggregates by NULL, so that rows keep their layout;
+/// - replaces unread expressions, aggregates and window calls by NULL, so that rows keep their layout;
 /// - removes left joins that can neither add rows nor supply a column that is read;
 /// - makes each join a [JoinBlock], which knows the column whose order a sort above could use.
 final class ColumnPruning {
@@ -67,15 +69,7 @@ final class ColumnPruning {
             case Rel.Aggregate aggregate -> aggregate(node.getInput(0), aggregate, wanted);
             case Rel.ProjectSet project ->
                     withInput(node, Slots.of(project.expressions()), NO_ORDER);
-            case Rel.Window window ->
-                    withInput(
-                            node,
-                            alsoRead(operator, wanted),
-                            firstSlot(
-                                    Stream.concat(
-                                            window.partition().stream(),
-                                            window.order().stream()
-                                                    .map(AggregateCall.Order::key))));
+            case Rel.Window window -> window(node.getInput(0), window, wanted, orderSlot);
             case Rel.Lateral _ -> withInput(node, alsoRead(operator, wanted), orderSlot);
             case Rel.Distinct distinct -> {
                 BitSet read = (BitSet) wanted.clone();
@@ -91,11 +85,19 @@ final class ColumnPruning {
 
     private RelNode filter(RelNode node, Rel.Filter filter, BitSet wanted, int orderSlot) {
         RelNode input = prune(node.getInput(0), alsoRead(filter, wanted), orderSlot);
+        List<Expr> conjuncts = ConditionOrder.merged(Exprs.conjuncts(filter.condition()));
         if (input instanceof LogicalScan scan) {
-            return scan.with(
-                    scan.read().and(Exprs.conjuncts(filter.condition())).withColumns(wanted));
+            return scan.with(scan.read().and(conjuncts).withColumns(wanted));
         }
-        RelNode filtered = node.copy(node.getTraitSet(), List.of(input));
+        if (Nodes.operator(node.getInput(0)) instanceof Rel.Window
+                && Nodes.operator(input) instanceof Rel.Project layout) {
+            // The filter stays next to a window that has lost calls, whose ranks it may bound.
+            List<Expr> below =
+                    Exprs.conjuncts(
+                            Exprs.replaceColumns(Exprs.and(conjuncts), layout.expressions()));
+            return Nodes.project(Nodes.filter(input.getInput(0), below), layout.expressions());
+        }
+        RelNode filtered = Nodes.filter(input, conjuncts);
         return input instanceof JoinBlock && filtered instanceof LogicalFilter
                 ? new JoinBlock(filtered, orderSlot)
                 : filtered;
@@ -162,7 +164,7 @@ final class ColumnPruning {
                             read.get(first, first + Nodes.width(input)),
                             inputs.size() == ordered ? orderSlot - first : NO_ORDER));
         }
-        return new JoinBlock(join.with(inputs, join.conjuncts()), orderSlot);
+        return new JoinBlock(join.with(inputs, ConditionOrder.merged(join.conjuncts())), orderSlot);
     }
 
     private RelNode join(RelNode node, Rel.Join join, BitSet wanted, int orderSlot) {
@@ -232,6 +234,40 @@ final class ColumnPruning {
                 Nodes.algebra(
                         pruned, List.of(prune(input, alsoRead(pruned, new BitSet()), NO_ORDER)));
         return kept == columns.size() ? node : Nodes.project(node, columns);
+    }
+
+    private RelNode window(RelNode input, Rel.Window window, BitSet wanted, int orderSlot) {
+        int width = Nodes.width(input);
+        List<Expr> columns = Nodes.columns(input, 0);
+        if (wanted.length() <= width
+                && Rels.expressions(window).stream().noneMatch(Exprs::hasSideEffects)) {
+            window.calls().forEach(call -> columns.add(Expr.Constant.nullOf(call.type())));
+            return Nodes.project(
+                    prune(input, wanted, orderSlot < width ? orderSlot : NO_ORDER), columns);
+        }
+        List<WindowCall> calls = new ArrayList<>();
+        for (WindowCall call : window.calls()) {
+
+            if (wanted.get(columns.size())
+                    || call.children().stream().anyMatch(Exprs::hasSideEffects)) {
+                columns.add(new Expr.ColumnRef(width + calls.size(), call.type()));
+                calls.add(call);
+            } else {
+                columns.add(Expr.Constant.nullOf(call.type()));
+            }
+        }
+        Rel.Window pruned =
+                new Rel.Window(window.input(), window.partition(), window.order(), calls);
+        int first =
+                firstSlot(
+                        Stream.concat(
+                                window.partition().stream(),
+                                window.order().stream().map(AggregateCall.Order::key)));
+        RelNode node =
+                Nodes.algebra(
+                        pruned,
+                        List.of(prune(input, alsoRead(pruned, wanted).get(0, width), first)));
+        return calls.size() == window.calls().size() ? node : Nodes.project(node, columns);
     }
 
     /// Records the row estimate of each WITH query before anything that reads it is estimated.

@@ -9,6 +9,7 @@ import io.quorate.sql.algebra.TableAccess;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.algebra.TableTree.Member;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.optimize.normalize.KnownConditions;
 import io.quorate.sql.optimize.range.KnownValues;
 import io.quorate.sql.optimize.range.PartitionFilter;
 import io.quorate.sql.optimize.range.PartitionFilter.Choice;

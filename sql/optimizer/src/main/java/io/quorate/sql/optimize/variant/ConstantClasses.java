@@ -8,11 +8,12 @@ import io.quorate.sql.algebra.Implication;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.expression.Folding;
+import io.quorate.sql.optimize.normalize.Fact;
+import io.quorate.sql.optimize.normalize.FactFolding;
 import io.quorate.sql.optimize.normalize.Parameters;
 import io.quorate.sql.optimize.range.TableRead;
 import io.quorate.sql.plan.ValueDependence;
-import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -21,21 +22,27 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Classes of runs that agree in the values that the optimizer can use only as constants: the truth of `$1 IS NULL` or of a
-/// CASE's condition, the key of an indexed `j ->> $1`, and values that imply the predicate of a partial index.
+/// Classes of runs that agree in the values that the optimizer can use only as constants: the [Fact]s that folding
+/// asks for, the key of an indexed `j ->> $1`, and values that imply the predicate of a partial index.
 public final class ConstantClasses implements ValueDependence {
     private final BoundStatement statement;
 
-    /// The expressions that become constants, each with the values for which it does. Empty for any value.
+    /// The expressions that become constants, each with the values for which it does.
     private final Map<Expr, Set<Constant>> wanted = new LinkedHashMap<>();
 
+    private final Map<Expr, Probe> probes = new LinkedHashMap<>();
     private final Set<PartialIndex> partialIndexes = new LinkedHashSet<>();
 
     /// @param predicate one conjunct of the index's
     /// @param conditions those of a scan on the same columns
     private record PartialIndex(Expr predicate, Expr conditions) {}
+
+    /// An expression, compiled, and the facts about it that would simplify the statement.
+    private record Probe(
+            Function<@Nullable Object[], @Nullable Constant> value, List<Fact> facts) {}
 
     private record Replacement(Expr expr, Constant value) {}
 
@@ -48,16 +55,28 @@ public final class ConstantClasses implements ValueDependence {
         ConstantClasses classes = new ConstantClasses(statement);
         Set<Expr> indexed = new LinkedHashSet<>();
         reads.forEach(read -> classes.addIndexes(read, indexed));
-        Parameters.walk(
-                statement,
-                rel -> {
-                    boolean isCondition = rel instanceof Rel.Filter || rel instanceof Rel.Join;
-                    if (isCondition || (!reads.isEmpty() && !(rel instanceof Rel.Values))) {
-                        Rels.expressions(rel)
-                                .forEach(expr -> classes.add(expr, isCondition, indexed));
-                    }
-                });
-        return classes.wanted.isEmpty() && classes.partialIndexes.isEmpty() ? null : classes;
+        if (!indexed.isEmpty()) {
+            Parameters.walk(
+                    statement,
+                    rel -> {
+                        if (!(rel instanceof Rel.Values)) {
+                            Rels.expressions(rel).forEach(expr -> classes.add(expr, indexed));
+                        }
+                    });
+        }
+        for (Fact fact : FactFolding.usefulFacts(statement)) {
+            classes.probes
+                    .computeIfAbsent(
+                            fact.expr(),
+                            expr -> new Probe(Folding.overParameters(expr), new ArrayList<>()))
+                    .facts()
+                    .add(fact);
+        }
+        return classes.probes.isEmpty()
+                        && classes.wanted.isEmpty()
+                        && classes.partialIndexes.isEmpty()
+                ? null
+                : classes;
     }
 
     /// @param indexed gets the parts of index expressions that have a constant operand
@@ -95,32 +114,15 @@ public final class ConstantClasses implements ValueDependence {
         }
     }
 
-    private void add(Expr expr, boolean isCondition, Set<Expr> indexed) {
-        if (isCondition && expr.type().kind() == TypeKind.BOOL && Parameters.decide(expr)) {
-            wanted.put(expr, Set.of());
-            return;
-        }
+    private void add(Expr expr, Set<Expr> indexed) {
         List<Expr> children = expr.children();
-        if (expr instanceof Expr.Subquery subquery
-                && subquery.kind() == Expr.SubqueryKind.EXISTS
-                && subquery.query() instanceof Rel.Limit limit
-                && limit.limit() != null) {
-            want(limit.limit(), new Constant(1L, SqlType.INT8));
-        }
         for (int i = 0; i < children.size(); i++) {
-            boolean isElse = i == children.size() - 1;
-            if (expr instanceof Expr.CaseOf && i % 2 == 1 && !isElse) {
-                want(children.getFirst(), children.get(i));
-            }
             for (Expr part : indexed) {
                 if (isSameOperation(expr, part)) {
                     want(children.get(i), part.children().get(i));
                 }
             }
-            add(
-                    children.get(i),
-                    isCondition || (expr instanceof Expr.Case && i % 2 == 0 && !isElse),
-                    indexed);
+            add(children.get(i), indexed);
         }
     }
 
@@ -132,24 +134,23 @@ public final class ConstantClasses implements ValueDependence {
     }
 
     private void want(Expr expr, Expr value) {
-        if (value instanceof Constant constant
-                && Parameters.decide(expr)
-                && !Set.of().equals(wanted.get(expr))) {
+        if (value instanceof Constant constant && Parameters.decide(expr)) {
             wanted.computeIfAbsent(expr, _ -> new HashSet<>()).add(constant);
         }
     }
 
     @Override
     public @Nullable List<?> classOf(@Nullable Object[] values) {
-        List<Replacement> replacements = replacements(values);
-        return replacements.isEmpty() ? null : replacements;
+        List<Object> known = new ArrayList<>(facts(values));
+        known.addAll(replacements(values));
+        return known.isEmpty() ? null : known;
     }
 
     @Override
     public BoundStatement statementFor(@Nullable Object[] values) {
         List<Replacement> replacements = replacements(values);
         return Parameters.rewrite(
-                statement,
+                FactFolding.apply(statement, Set.copyOf(facts(values))::contains),
                 each -> {
                     for (Replacement replacement : replacements) {
                         if (replacement.expr().equals(each)) {
@@ -160,11 +161,24 @@ public final class ConstantClasses implements ValueDependence {
                 });
     }
 
+    private List<Fact> facts(@Nullable Object[] values) {
+        List<Fact> holding = new ArrayList<>();
+        for (Probe probe : probes.values()) {
+            Constant value = probe.value().apply(values);
+            for (Fact fact : probe.facts()) {
+                if (value != null && fact.kind().holdsOf(value.value())) {
+                    holding.add(fact);
+                }
+            }
+        }
+        return holding;
+    }
+
     private List<Replacement> replacements(@Nullable Object[] values) {
         List<Replacement> replacements = new ArrayList<>();
         wanted.forEach((expr, among) -> {
             if (Parameters.folded(expr, values) instanceof Constant value
-                    && (among.isEmpty() || among.contains(value))) {
+                    && among.contains(value)) {
                 replacements.add(new Replacement(expr, value));
             }
         });

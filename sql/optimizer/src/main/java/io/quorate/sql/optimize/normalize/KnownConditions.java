@@ -1,4 +1,4 @@
-package io.quorate.sql.optimize.tree;
+package io.quorate.sql.optimize.normalize;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.CollatedExprs;
@@ -6,7 +6,6 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
-import io.quorate.sql.optimize.normalize.ConstantFolding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,15 +14,15 @@ import java.util.Map;
 import java.util.Set;
 
 /// Derives what the rows of an operator's inputs must satisfy in order to matter, from the same for its own rows. The
-/// conditions stay where they are: they only choose partitions.
-final class KnownConditions {
+/// conditions stay where they are: they only choose partitions and exclude branches.
+public final class KnownConditions {
     private static final List<String> COMPARISONS = List.of("=", "<", "<=", ">", ">=");
 
     private KnownConditions() {}
 
     /// @param known conjuncts over the operator's rows
     /// @param input its position among [Rel#inputs]
-    static List<Expr> ofInput(Rel rel, List<Expr> known, int input) {
+    public static List<Expr> ofInput(Rel rel, List<Expr> known, int input) {
         return switch (rel) {
             case Rel.Filter filter -> and(known, filter.condition());
             case Rel.Project project -> below(known, project.expressions());
@@ -42,7 +41,7 @@ final class KnownConditions {
         };
     }
 
-    static List<Expr> and(List<Expr> known, Expr condition) {
+    public static List<Expr> and(List<Expr> known, Expr condition) {
         List<Expr> all = new ArrayList<>(known);
         for (Expr conjunct : Exprs.conjuncts(ConstantFolding.fold(condition))) {
             if (!Exprs.isVolatile(conjunct) && !Exprs.containsSubquery(conjunct)) {
