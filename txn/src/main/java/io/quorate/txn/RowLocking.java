@@ -270,8 +270,12 @@ final class RowLocking {
                 read == null ? Timestamp.max(lifetime.start(), services.oracle().lastSeen()) : read;
         ByteSlice value = locks.takeNewest(key, new HeldLock(mode, least));
         snapshots.countKeyRead();
-        if (value == null && before != null) {
-            locks.verify(List.of(key));
+        if (value == null) {
+            // The reply does not tell when the row was deleted.
+            snapshots.markAheadOfOracle();
+            if (before != null) {
+                locks.verify(List.of(key));
+            }
         }
         HeldLock held = locks.held(key);
         if (held != null && held.since().isAfter(least)) {

@@ -38,6 +38,8 @@ final class Snapshots {
 
     private boolean isAheadOfOracle;
 
+    private Timestamp latestRead = Timestamp.ZERO;
+
     /// Whether sibling leaves read the same snapshot, so that it must stay.
     private boolean isShared;
 
@@ -311,6 +313,12 @@ final class Snapshots {
         return isAheadOfOracle;
     }
 
+    /// The latest snapshot of any statement, routine, cursor or check so far. A version that was read without a snapshot is
+    /// [marked][#markAheadOfOracle] instead.
+    Timestamp latestRead() {
+        return latestRead;
+    }
+
     void setFollowerReads(boolean allowed) {
         followerReads = allowed;
     }
@@ -325,6 +333,7 @@ final class Snapshots {
     }
 
     private SnapshotReader newReader(Timestamp snapshot, @Nullable ReadSet recorded) {
+        latestRead = Timestamp.max(latestRead, snapshot);
         Supplier<Timestamp> source =
                 services.faults().readLatest() ? services.oracle()::next : () -> snapshot;
         return new SnapshotReader(

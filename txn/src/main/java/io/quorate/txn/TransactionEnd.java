@@ -1,6 +1,7 @@
 package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Demotion;
 import io.quorate.common.env.Shortcut;
@@ -119,7 +120,12 @@ final class TransactionEnd {
         lifetime.end();
         try {
             return switch (outcome) {
-                case CommitOutcome.Committed(Timestamp commit) -> commit;
+                case CommitOutcome.Committed(Timestamp commit) -> {
+                    Check.that(
+                            commit.isAfter(latestObserved()),
+                            "a transaction commits after every version that it has read");
+                    yield commit;
+                }
                 case CommitOutcome.Aborted(AbortReason reason) -> throw errorOf(reason, plan);
                 case CommitOutcome.Unknown(String why) ->
                         throw new OutcomeToken(plan.start(), plan.primary()).unknown(why);
@@ -178,7 +184,9 @@ final class TransactionEnd {
                 buffer.requestBytes(),
                 unprotected,
                 lifetime.transactionSnapshot(),
-                needsFresh && !regionDraws ? services.oracle().next() : latestForUpdate(),
+                needsFresh && !regionDraws
+                        ? Timestamp.max(services.oracle().next(), latestObserved())
+                        : latestObserved(),
                 regionDraws,
                 held != null,
                 options.autocommit() || options.lockMode() == LockMode.OPTIMISTIC,
@@ -215,13 +223,10 @@ final class TransactionEnd {
                 && services.env().allows(Shortcut.REGION_DRAWS);
     }
 
-    private Timestamp latestForUpdate() {
-        Timestamp read = snapshots.timestampIfChosen();
-        Timestamp latest = read == null ? lifetime.start() : Timestamp.max(lifetime.start(), read);
-        if (receipt != null) {
-            // After the snapshots of all statements of its functions.
-            latest = Timestamp.max(latest, services.oracle().lastSeen());
-        }
+    /// The latest timestamp at which the transaction has read or locked. It must commit after that, or a snapshot could show
+    /// its writes without the versions that they were computed from.
+    private Timestamp latestObserved() {
+        Timestamp latest = Timestamp.max(lifetime.start(), snapshots.latestRead());
         return Timestamp.max(
                 Timestamp.max(latest, writes.readElsewhere()), locks.latestForUpdate());
     }

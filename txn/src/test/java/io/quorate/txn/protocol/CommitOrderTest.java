@@ -1,0 +1,56 @@
+package io.quorate.txn.protocol;
+
+import static io.quorate.txn.protocol.ProtocolWorld.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/// A transaction commits after every version that it has read, also if its region chooses the timestamp.
+class CommitOrderTest {
+    private static final ByteSlice SOURCE = key("a0");
+    private static final ByteSlice COPY = key("t0");
+
+    @Test
+    void aCommitFollowsTheReadOfANestedStatement() {
+        requireOrder(copier -> {
+            Runnable resume = copier.suspendStatement(InternalTransaction.Nesting.OWN_VIEWS);
+            copier.beginStatement();
+            assertThat(copier.get(SOURCE)).isEqualTo(key("1"));
+            resume.run();
+        });
+    }
+
+    @Test
+    void aCommitFollowsTheReadOfAnEarlierStatement() {
+        requireOrder(copier -> {
+            copier.beginStatement();
+            assertThat(copier.get(SOURCE)).isEqualTo(key("1"));
+            copier.beginStatement();
+        });
+    }
+
+    private static void requireOrder(Consumer<InternalTransaction> readSource) {
+        try (ProtocolWorld world = new ProtocolWorld(1)) {
+            world.run(() ->
+                    world.observer.call(() -> {
+                        Transaction copier =
+                                world.observer.transactions.begin(ProtocolWorld.AUTOCOMMIT);
+                        copier.beginStatement();
+                        copier.put(COPY, key("1"));
+                        Transaction writer =
+                                world.observer.transactions.begin(ProtocolWorld.AUTOCOMMIT);
+                        writer.put(SOURCE, key("1"));
+                        Timestamp written = writer.commit(Timestamp.MAX);
+                        readSource.accept((InternalTransaction) copier);
+                        assertThat(copier.commit(Timestamp.MAX).value())
+                                .isGreaterThan(written.value());
+                        return true;
+                    }));
+        }
+    }
+}
