@@ -236,7 +236,8 @@ final class TransactionLocks {
     /// @param inOrder whether no key is locked before the earlier ones, not even for a moment
     SortedMap<ByteSlice, LockedRow> takeRows(
             Collection<ByteSlice> keys, HeldLock wanted, WaitPolicy wait, boolean inOrder) {
-        return take(keys, wanted, OnNewer.LOCK_EVERY_ROW, wait, inOrder, null);
+        OnNewer onRerun = wait == WaitPolicy.SKIP_LOCKED ? OnNewer.SKIP : OnNewer.LOCK_EVERY_ROW;
+        return take(keys, wanted, onRerun, wait, inOrder, null);
     }
 
     /// As [#takeRows], for keys that the statement needs with or without a row. From its second run on it locks all of them.

@@ -12,7 +12,6 @@ import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction.LockedRow;
-import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
@@ -309,9 +308,7 @@ final class LockAcquisition {
                 if (isProbe()) {
                     metNewer = true;
                     open.clear();
-                } else if (request.waitPolicy() == WaitPolicy.SKIP_LOCKED) {
-                    // Its writer held it during this statement. Restarting instead would let busy
-                    // queue workers starve each other.
+                } else if (request.onNewer() == OnNewer.SKIP) {
                     skip(part, key);
                 } else {
                     retry(part.with(Aim.NEWEST, 0));

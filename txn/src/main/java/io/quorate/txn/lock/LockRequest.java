@@ -46,6 +46,9 @@ public record LockRequest(
         LOCK_EVERY_ROW,
         /// It is locked for the next run even without a row, which holds up inserts of that key.
         LOCK_ALL,
+        /// It is skipped, as its writer held it during the statement. For SKIP LOCKED in a statement that has already run again,
+        /// since busy queue workers would otherwise restart each other without end.
+        SKIP,
         /// The statement takes the newest version, whichever it is. A key without a row is never locked.
         READ,
         /// Nothing is locked. The request waits for the writers of rows that exist, and reports a row that is gone.
