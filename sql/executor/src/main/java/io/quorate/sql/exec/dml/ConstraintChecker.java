@@ -208,9 +208,9 @@ final class ConstraintChecker {
                                 dependent,
                                 _ -> new Invocations(count -> queuedKeys(dependent, count)));
         Operator rows = frame.statement().invoke(values, series).operator(dependent.rows());
-        int width = dependent.table().rows().table().columns().size();
         boolean stillReferring = false;
-        try (TargetRows targets = TargetRows.read(rows, width, lockFor(change, action), frame)) {
+        try (TargetRows targets =
+                TargetRows.read(rows, dependent.table(), lockFor(change, action), frame)) {
             switch (action) {
                 case NO_ACTION, RESTRICT -> {
                     if (!targets.rows().isEmpty()) {

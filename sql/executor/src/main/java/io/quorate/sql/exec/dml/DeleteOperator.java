@@ -49,7 +49,8 @@ public final class DeleteOperator extends ChangeOperator {
         if (triggers == null && TargetRows.canStream(node.input(), frame())) {
             ChangeInput.inBatches(input, frame(), batch -> batch.forEach(delete));
         } else {
-            TargetRows.forEach(node.input(), input, width, RowLock.UPDATE, frame(), null, delete);
+            TargetRows.forEach(
+                    node.input(), input, node.table(), RowLock.UPDATE, frame(), null, delete);
         }
     }
 }

@@ -15,11 +15,9 @@ import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.value.HeapSize;
-import io.quorate.txn.api.WaitPolicy;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -70,7 +68,8 @@ public final class MergeOperator extends ChangeOperator {
                             .ifPresent(change -> changes.add(flatten(change)));
                 }
             }
-            lock(taken.stream().sorted().toList());
+            new OrderedLocks(frame().context().transaction(), node.table(), RowLock.NO_KEY_UPDATE)
+                    .lock(taken);
             carryOut(changes, writer);
         }
     }
@@ -263,16 +262,6 @@ public final class MergeOperator extends ChangeOperator {
                             "MERGE command cannot affect row a second time")
                     .withHint(
                             "Ensure that not more than one source row matches any one target row.");
-        }
-    }
-
-    private void lock(List<ByteSlice> keys) {
-        for (int from = 0; from < keys.size(); from += LOCK_BATCH_KEYS) {
-            Cancellation.check();
-            int to = Math.min(keys.size(), from + LOCK_BATCH_KEYS);
-            frame().context()
-                    .transaction()
-                    .lock(keys.subList(from, to), RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
         }
     }
 

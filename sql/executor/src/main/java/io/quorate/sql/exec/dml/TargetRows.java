@@ -16,10 +16,8 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.HeapSize;
-import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.InternalTransaction;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -46,7 +44,9 @@ final class TargetRows implements AutoCloseable {
 
     /// The rows of a plan: read and locked, or where the plan names one key, locked and read in one
     /// step.
-    static TargetRows of(PlanNode plan, Operator input, int keySlot, RowLock mode, Frame frame) {
+    static TargetRows of(
+            PlanNode plan, Operator input, PlanNode.ChangedTable table, RowLock mode, Frame frame) {
+        int keySlot = keySlotOf(table);
         // Locking first may move the snapshot on, which the other changes of the statement share.
         ByteSlice only = frame.run().hasSeveralChanges() ? null : onlyKey(plan, frame);
         if (only != null) {
@@ -58,7 +58,7 @@ final class TargetRows implements AutoCloseable {
                         && frame.context().transaction().isOptimistic()
                         && !frame.run().hasSeveralChanges()
                 ? new TargetRows(keySlot, frame.run().workspace(), frame.run().hold(input))
-                : read(input, keySlot, mode, PlainScans.isImmutable(plan), frame);
+                : lockTargets(plan, frame.run().hold(input), table, mode, frame, _ -> {});
     }
 
     /// Whether rows may be written while the plan is still read: it meets each once, in its table, and none has to be locked.
@@ -80,7 +80,7 @@ final class TargetRows implements AutoCloseable {
     static void forEach(
             PlanNode plan,
             Operator input,
-            int keySlot,
+            PlanNode.ChangedTable table,
             RowLock mode,
             Frame frame,
             @Nullable Consumer<@Nullable Object[]> beforeLock,
@@ -88,8 +88,8 @@ final class TargetRows implements AutoCloseable {
         if (!frame.run().goesRowByRow(plan)) {
             try (TargetRows targets =
                     beforeLock == null
-                            ? of(plan, input, keySlot, mode, frame)
-                            : lockAfter(beforeLock, plan, input, keySlot, mode, frame)) {
+                            ? of(plan, input, table, mode, frame)
+                            : lockAfter(beforeLock, plan, input, table, mode, frame)) {
                 targets.rows.forEach(action);
             }
             return;
@@ -101,7 +101,7 @@ final class TargetRows implements AutoCloseable {
                     input,
                     frame,
                     row -> {
-                        ByteSlice key = keyAt(row, keySlot);
+                        ByteSlice key = keyAt(row, keySlotOf(table));
                         if (!frame.run().isWritten(key) && seen.add(key)) {
                             seenKeys.take(HeapSize.of(key) + HeapSize.MAP_ENTRY);
                             if (beforeLock != null) {
@@ -119,21 +119,14 @@ final class TargetRows implements AutoCloseable {
             Consumer<@Nullable Object[]> onFirst,
             PlanNode plan,
             Operator input,
-            int keySlot,
+            PlanNode.ChangedTable table,
             RowLock mode,
             Frame frame) {
         HeldRows found = frame.run().hold(input);
         // A row that a function deletes meanwhile stays a target, so that its write fails.
         return frame.context()
                 .transaction()
-                .beforeStatement(() ->
-                        lockAll(
-                                found,
-                                keySlot,
-                                mode,
-                                PlainScans.isImmutable(plan),
-                                frame,
-                                onFirst));
+                .beforeStatement(() -> lockTargets(plan, found, table, mode, frame, onFirst));
     }
 
     /// Locks a row after the statement has written others. False if it is gone.
@@ -183,76 +176,93 @@ final class TargetRows implements AutoCloseable {
     /// locked are left out, and those that another change of the same statement was faster to write.
     ///
     /// @param mode with KEY SHARE, which allows no change and only proves that a row exists, the first row is enough
-    static TargetRows read(Operator input, int keySlot, RowLock mode, Frame frame) {
-        return read(input, keySlot, mode, false, frame);
+    static TargetRows read(Operator input, PlanNode.ChangedTable table, RowLock mode, Frame frame) {
+        HeldRows found = frame.run().hold(input);
+        return mode == RowLock.KEY_SHARE
+                ? lockAny(found, keySlotOf(table), frame)
+                : lockAll(found, table, mode, false, frame, _ -> {});
     }
 
-    private static TargetRows read(
-            Operator input, int keySlot, RowLock mode, boolean isPlain, Frame frame) {
-        return lockAll(frame.run().hold(input), keySlot, mode, isPlain, frame, _ -> {});
-    }
-
-    private static TargetRows lockAll(
-            HeldRows found,
-            int keySlot,
-            RowLock mode,
-            boolean isPlain,
-            Frame frame,
-            Consumer<@Nullable Object[]> onFirst) {
+    private static TargetRows lockAny(HeldRows found, int keySlot, Frame frame) {
+        InternalTransaction transaction = frame.context().transaction();
         TargetRows targets = new TargetRows(keySlot, frame.run().workspace());
-        Set<ByteSlice> seen = new HashSet<>();
-        List<@Nullable Object[]> batch = new ArrayList<>();
-        long batchBytes = 0;
-        boolean needsOne = mode == RowLock.KEY_SHARE;
         for (@Nullable Object[] row : found) {
+            Cancellation.check();
             ByteSlice key = targets.keyOf(row);
-            if (isPlain && frame.context().transaction().mayLeaveOut(key, mode)) {
-                continue;
-            }
-            if (!frame.run().isWritten(key) && seen.add(key)) {
-                // Never refused: the transaction keeps the same keys, and has a limit for them.
-                targets.seenKeys.take(HeapSize.of(key) + HeapSize.MAP_ENTRY);
-                if (seen.size() == 1) {
-                    onFirst.accept(row);
-                }
-                batch.add(row);
-                batchBytes += ValueSize.ofRow(row);
-            }
-            if (needsOne
-                    || batch.size() == ChangeOperator.LOCK_BATCH_KEYS
-                    || batchBytes >= ChangeOperator.LOCK_BATCH_BYTES) {
-                targets.lock(batch, mode, frame);
-                batch.clear();
-                batchBytes = 0;
-            }
-            if (needsOne && !targets.rows.isEmpty()) {
+            if (!frame.run().isWritten(key)
+                    && (transaction.isOptimistic()
+                            || transaction
+                                            .lock(List.of(key), RowLock.KEY_SHARE, WaitPolicy.WAIT)
+                                            .getFirst()
+                                            .value()
+                                    != null)) {
+                targets.rows.add(row);
                 break;
             }
         }
-        targets.lock(batch, mode, frame);
         found.close();
         return targets;
     }
 
-    private void lock(List<@Nullable Object[]> batch, RowLock mode, Frame frame) {
-        if (batch.isEmpty()) {
-            return;
-        }
-        Cancellation.check();
-        if (frame.context().transaction().isOptimistic()) {
-            batch.forEach(rows::add);
-            return;
-        }
-        List<ByteSlice> keys = new ArrayList<>(batch.size());
-        for (@Nullable Object[] row : batch) {
-            keys.add(keyOf(row));
-        }
-        List<LockedRow> locked = frame.context().transaction().lock(keys, mode, WaitPolicy.WAIT);
-        for (int i = 0; i < batch.size(); i++) {
-            if (locked.get(i).value() != null) {
-                rows.add(batch.get(i));
+    private static TargetRows lockTargets(
+            PlanNode plan,
+            HeldRows found,
+            PlanNode.ChangedTable table,
+            RowLock mode,
+            Frame frame,
+            Consumer<@Nullable Object[]> onFirst) {
+        return lockAll(found, table, mode, PlainScans.isImmutable(plan), frame, onFirst);
+    }
+
+    private static TargetRows lockAll(
+            HeldRows found,
+            PlanNode.ChangedTable table,
+            RowLock mode,
+            boolean isImmutable,
+            Frame frame,
+            Consumer<@Nullable Object[]> onFirst) {
+        InternalTransaction transaction = frame.context().transaction();
+        TargetRows targets = new TargetRows(keySlotOf(table), frame.run().workspace());
+        OrderedLocks locks = new OrderedLocks(transaction, table, mode);
+        Set<ByteSlice> keys = new HashSet<>();
+        for (@Nullable Object[] row : found) {
+            Cancellation.step();
+            ByteSlice key = targets.keyOf(row);
+            if (isImmutable && transaction.mayLeaveOut(key, mode)) {
+                continue;
+            }
+            if (!frame.run().isWritten(key) && keys.add(key)) {
+                // Never refused: the transaction keeps the same keys, and has a limit for them.
+                targets.seenKeys.take(HeapSize.of(key) + HeapSize.MAP_ENTRY);
+                if (keys.size() == 1) {
+                    onFirst.accept(row);
+                }
+                targets.rows.add(row);
+                if (!transaction.isOptimistic()) {
+                    locks.add(key, ValueSize.ofRow(row));
+                }
             }
         }
+        found.close();
+        Set<ByteSlice> gone = locks.finish();
+        return gone.isEmpty() ? targets : targets.without(gone, frame.run().workspace());
+    }
+
+    /// Closes these rows, and returns those with other keys.
+    private TargetRows without(Set<ByteSlice> keys, Workspace workspace) {
+        TargetRows rest = new TargetRows(keySlot, workspace);
+        for (@Nullable Object[] row : rows) {
+            if (!keys.contains(keyOf(row))) {
+                rest.rows.add(row);
+            }
+        }
+        close();
+        return rest;
+    }
+
+    /// The key follows the table's columns.
+    private static int keySlotOf(PlanNode.ChangedTable table) {
+        return table.rows().table().columns().size();
     }
 
     HeldRows rows() {

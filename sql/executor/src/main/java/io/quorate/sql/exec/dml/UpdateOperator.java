@@ -58,7 +58,7 @@ public final class UpdateOperator extends ChangeOperator {
             return;
         }
         TargetRows targets =
-                TargetRows.of(node.input(), input, width, RowLock.NO_KEY_UPDATE, frame());
+                TargetRows.of(node.input(), input, node.table(), RowLock.NO_KEY_UPDATE, frame());
         if (triggers == null
                 && targets.rows().size() > ChangeInput.BATCH_ROWS
                 && areRowsIndependent()) {
@@ -145,7 +145,7 @@ public final class UpdateOperator extends ChangeOperator {
         TargetRows.forEach(
                 node.input(),
                 input,
-                width,
+                node.table(),
                 RowLock.NO_KEY_UPDATE,
                 frame(),
                 frame().run().callsVolatileRoutine()
