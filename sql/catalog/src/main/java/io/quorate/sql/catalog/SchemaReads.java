@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The lookups that some work made in a [Schema], with what each found, be it nothing. In a schema where they all find
@@ -116,12 +117,18 @@ public final class SchemaReads {
 
     /// Whether some lookup found a routine.
     public boolean foundRoutine() {
+        return foundRoutine(_ -> true);
+    }
+
+    /// Whether some lookup found a routine that passes the test.
+    public boolean foundRoutine(Predicate<RoutineDescriptor> test) {
+        Predicate<@Nullable Object> passes =
+                found -> found instanceof RoutineDescriptor routine && test.test(routine);
         return reads.stream()
                 .anyMatch(read ->
-                        read.found() instanceof RoutineDescriptor
-                                || (read.found() instanceof List<?> all
-                                        && all.stream()
-                                                .anyMatch(RoutineDescriptor.class::isInstance)));
+                        read.found() instanceof List<?> all
+                                ? all.stream().anyMatch(passes)
+                                : passes.test(read.found()));
     }
 
     /// Whether they hold also for a session without the temporary objects of this schema, in which they hold.

@@ -13,6 +13,7 @@ import io.quorate.sql.exec.runtime.Evaluators;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.GivenRows;
 import io.quorate.sql.exec.runtime.Run;
+import io.quorate.sql.function.Volatility;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.RowOrigin;
@@ -33,6 +34,7 @@ public final class CompiledPlan {
     private final Forwardability forwardability;
     private final PlanTriggers triggers;
     private final PlanLocks locks;
+    private final boolean mayRunVolatileRoutine;
     private final CacheMap<Object, CompiledPlan> variants =
             new CacheMap<>(variant -> variant.variants().clear());
 
@@ -55,13 +57,15 @@ public final class CompiledPlan {
         this.triggers = PlanTriggers.of(physical);
         this.forwardability = new Forwardability(physical, triggers);
         this.locks = PlanLocks.of(physical, privileges);
-        if (triggers.exist() && physical.kind() != PhysicalPlan.Kind.INSERT) {
-            contention.lockFirstRuns();
-        }
         PointQuery.PointLock lock = PointQuery.lockOf(physical);
         this.pointScan = lock == null ? PointQuery.scanOf(physical) : lock.scan();
         this.pointLock = lock == null ? null : lock.mode();
         this.evaluators = PlanCompiler.compile(List.of(physical.root()));
+        this.mayRunVolatileRoutine =
+                triggers.exist()
+                        || evaluators.callsVolatileRoutine()
+                        || reads.foundRoutine(routine ->
+                                routine.attributes().volatility() != Volatility.IMMUTABLE);
     }
 
     public PhysicalPlan physical() {
@@ -107,6 +111,12 @@ public final class CompiledPlan {
     /// Whether a function that it calls may write.
     public boolean callsVolatileRoutine() {
         return evaluators.callsVolatileRoutine();
+    }
+
+    /// Whether a volatile routine can run, also as a trigger or through a stable function. It reads later snapshots than the
+    /// statement, so the statement cannot leave its row locks to its commit.
+    public boolean mayRunVolatileRoutine() {
+        return mayRunVolatileRoutine;
     }
 
     public PlanLocks locks() {

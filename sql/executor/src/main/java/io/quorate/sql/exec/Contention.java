@@ -8,17 +8,8 @@ public final class Contention {
     /// So many runs lock after a conflict; then one tries without again.
     private static final int LOCKING_RUNS = 128;
 
-    /// One forwarded run, and one on its gateway.
-    private static final int FIRST_RUNS = 2;
-
     private final AtomicInteger runsLeft = new AtomicInteger();
     private volatile boolean needsSessionTransaction;
-
-    /// Makes the first runs lock, for a plan whose triggers may turn out to write. A run without locks would be discarded then,
-    /// and perhaps the sequence values that it drew.
-    void lockFirstRuns() {
-        runsLeft.set(FIRST_RUNS);
-    }
 
     public void noteConflict() {
         runsLeft.set(LOCKING_RUNS);

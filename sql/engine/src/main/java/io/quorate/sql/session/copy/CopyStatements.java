@@ -82,7 +82,9 @@ public final class CopyStatements {
         boolean standsAlone = block.takeStandsAlone();
         RowStatement insert =
                 RowStatement.of(schema -> planInsert(targetOf(source, schema), options, schema));
-        StatementContext context = runner.admitChild(parent, insert, standsAlone);
+        // The condition is planned later, and may call a routine that needs row locks.
+        StatementContext context =
+                runner.admitChild(parent, insert, standsAlone && copy.where() == null);
         Schema schema = context.schema();
         CopyIn.Target target = targetOf(source, schema);
         Expression where = copy.where();

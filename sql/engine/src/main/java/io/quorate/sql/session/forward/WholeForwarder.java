@@ -43,6 +43,7 @@ final class WholeForwarder {
         boolean isOptimistic =
                 session.transactions().active().lockMode() == LockMode.OPTIMISTIC
                         || (!plan.access().locksRows()
+                                && !statement.plan().mayRunVolatileRoutine()
                                 && !statement.call().nested().ranStatements()
                                 && !statement.plan().contention().claimLockingRun()
                                 && node.env().allows(Shortcut.OPTIMISTIC_FIRST));

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// The runs of a statement that writes or locks rows.
 ///
 /// At READ COMMITTED it runs again in the same transaction when it meets a newer row. It keeps its locks, so each run gets
-/// further. A statement that stands alone is optimistic at first, commits by itself, and after any other conflict begins a
-/// new transaction.
+/// further. A statement that stands alone commits by itself, and after any other conflict begins a new transaction. It is
+/// optimistic at first, unless it has a locking clause or can run a volatile routine.
 final class ChangeAttempts implements Attempts<StatementResult>, Admission.TransactionSource {
     /// In how many transactions a statement runs before its conflict is the client's.
     private static final int TRANSACTIONS_MAX = 64;
@@ -87,7 +87,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
             visibleSchema.reload();
         }
         Admitted admitted = runner.admit(statement, this, failedTransactions + restarts == 0);
-        if (standsAlone && mayRunStatements(admitted.plan())) {
+        if (standsAlone && admitted.plan().mayRunVolatileRoutine()) {
             runner.sequences().startJournal();
         }
         StatementContext context = runner.contextOf(admitted, null);
@@ -114,10 +114,6 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
             context.close();
             throw failure;
         }
-    }
-
-    private static boolean mayRunStatements(CompiledPlan plan) {
-        return plan.callsVolatileRoutine() || plan.triggers().exist();
     }
 
     private HeldRows execute(CompiledPlan plan, ExecutionContext context) {
@@ -225,6 +221,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
         boolean isOptimistic =
                 failedTransactions < (affectedRows > 1 ? 1 : OPTIMISTIC_TRIES)
                         && !plan.physical().access().locksRows()
+                        && !plan.mayRunVolatileRoutine()
                         && !plan.contention().claimLockingRun()
                         && runner.allows(Shortcut.OPTIMISTIC_FIRST);
         InternalTransaction transaction =

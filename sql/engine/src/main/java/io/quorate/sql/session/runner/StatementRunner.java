@@ -365,7 +365,7 @@ public final class StatementRunner {
                 new Admission.TransactionSource() {
                     @Override
                     public InternalTransaction open(Schema schema, CompiledPlan plan) {
-                        return plan.triggers().exist()
+                        return plan.mayRunVolatileRoutine()
                                 ? starter.forStatement(schema)
                                 : starter.beginLoad(schema, plan.physical().changedTables());
                     }

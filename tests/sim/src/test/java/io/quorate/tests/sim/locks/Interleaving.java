@@ -56,7 +56,7 @@ public record Interleaving(String name, List<String> setup, List<String> lines) 
     /// A statement, and the data if it is `COPY t FROM STDIN < 1,2 3,4`.
     record Request(String sql, String copyData) {
         static Request parse(String statement) {
-            String[] parts = statement.split("(?<=FROM STDIN) < ", 2);
+            String[] parts = statement.split("(?<=FROM STDIN[^<]{0,80}) < ", 2);
             return new Request(
                     parts[0],
                     parts.length == 1 ? "" : parts[1].replace(',', '\t').replace(' ', '\n') + "\n");
