@@ -580,6 +580,11 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public boolean isRunStale() {
+        return locks.runs().isStale();
+    }
+
+    @Override
     public void checkInserts() {
         writes.checkInsertsSince(statementMark);
     }

@@ -11,7 +11,7 @@ import java.util.Set;
 /// The runs of one READ COMMITTED statement that takes locks.
 ///
 /// A run that meets a newer row is *stale*. It goes on at its snapshot, only to lock all that it needs, and is then taken
-/// back. The next run finds those rows unchanged, however many writers there are.
+/// back. It fires no more triggers. The next run finds those rows unchanged, however many writers there are.
 final class StatementRuns {
     /// Rows that are new to a run can make it stale too. After so many runs, an UPDATE or DELETE with immutable
     /// conditions leaves them out, since it would never end beside writers that insert rows and then change them.

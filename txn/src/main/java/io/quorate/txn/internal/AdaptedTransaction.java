@@ -49,6 +49,11 @@ public class AdaptedTransaction extends ForwardingTransaction<Transaction>
     }
 
     @Override
+    public boolean isRunStale() {
+        return false;
+    }
+
+    @Override
     public void checkInserts() {}
 
     @Override

@@ -96,6 +96,10 @@ public interface InternalTransaction extends Transaction {
     @Override
     void dependOn(Timestamp commit);
 
+    /// Inside [#runRestartable]: whether the run has met a newer row. It then goes on only to lock rows for the next run, and
+    /// [#endStatement] throws NEWER_ROW.
+    boolean isRunStale();
+
     /// Tells how to check the plan of the statement that has begun. Inside [#runRestartable] or a [#view], each further
     /// snapshot of the statement must pass the check, which reads at that snapshot.
     void setPlanCheck(BooleanSupplier isValid);

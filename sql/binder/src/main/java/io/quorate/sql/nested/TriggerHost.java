@@ -8,7 +8,7 @@ public interface TriggerHost {
     /// False for the statements by which a schema change moves rows.
     boolean firesTriggers();
 
-    /// Whether the trigger's WHEN lets it fire.
+    /// Whether the trigger is to fire: its WHEN holds, and the statement's run is not stale.
     boolean holds(TriggerCall call);
 
     /// Calls the trigger's function, and returns its row or null.

@@ -136,7 +136,9 @@ record StatementCalls(
 
     @Override
     public boolean holds(TriggerCall call) {
-        return functions.triggers().holds(call, schema, this);
+        // A trigger of a stale run would take locks for outdated rows, and those would stay.
+        return !context.transaction().isRunStale()
+                && functions.triggers().holds(call, schema, this);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.HeapSize;
+import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.HashSet;
@@ -138,12 +139,13 @@ final class TargetRows implements AutoCloseable {
         // An earlier row may have taken this key. Once it is locked, that duplicate would not be
         // looked for.
         transaction.endStatement();
-        return transaction
+        LockedRow row =
+                transaction
                         .beforeStatement(
                                 () -> transaction.lock(List.of(key), mode, WaitPolicy.WAIT))
-                        .getFirst()
-                        .value()
-                != null;
+                        .getFirst();
+        endIfStale(frame);
+        return row.value() != null;
     }
 
     /// The key of the only row that can be meant; null where that takes a look at the table.
@@ -204,6 +206,7 @@ final class TargetRows implements AutoCloseable {
         return targets;
     }
 
+    /// Locks the rows that the statement itself changes.
     private static TargetRows lockTargets(
             PlanNode plan,
             HeldRows found,
@@ -211,7 +214,18 @@ final class TargetRows implements AutoCloseable {
             RowLock mode,
             Frame frame,
             Consumer<@Nullable Object[]> onFirst) {
-        return lockAll(found, table, mode, PlainScans.isImmutable(plan), frame, onFirst);
+        TargetRows targets =
+                lockAll(found, table, mode, PlainScans.isImmutable(plan), frame, onFirst);
+        endIfStale(frame);
+        return targets;
+    }
+
+    /// Ends a stale run that would pass outdated rows to a volatile routine, whose locks would stay.
+    private static void endIfStale(Frame frame) {
+        InternalTransaction transaction = frame.context().transaction();
+        if (transaction.isRunStale() && frame.run().callsVolatileRoutine()) {
+            transaction.endStatement();
+        }
     }
 
     private static TargetRows lockAll(

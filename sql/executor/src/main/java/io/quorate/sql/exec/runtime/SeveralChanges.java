@@ -141,6 +141,11 @@ final class SeveralChanges extends ForwardingTransaction<InternalTransaction> {
     }
 
     @Override
+    public boolean isRunStale() {
+        return transaction.isRunStale();
+    }
+
+    @Override
     public void checkInserts() {
         transaction.checkInserts();
     }

@@ -76,6 +76,21 @@ class BusyWritersTest {
     }
 
     @Test
+    void anUpsertWithTriggersEndsBesideHotRows() {
+        a.run("CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW;END'");
+        a.run("CREATE TRIGGER x BEFORE INSERT OR UPDATE ON t FOR EACH ROW EXECUTE FUNCTION keep()");
+        for (int id : new int[] {2, 4, 6, 8, 10, 12}) {
+            write(_ -> "UPDATE t SET m = m + 1 WHERE id = " + id);
+        }
+        inFewRuns(
+                "INSERT INTO t SELECT i FROM generate_series(1, 12) i WHERE "
+                        + COUNTED
+                        + " ON CONFLICT (id) DO UPDATE SET n = t.n + 1");
+        int updates = stopWriters();
+        assertThat(a.query("SELECT sum(n), sum(m) FROM t")).isEqualTo("12|" + updates);
+    }
+
+    @Test
     void aCascadeEndsBesideWritersOfTheChildren() {
         a.run("CREATE TABLE c (id int PRIMARY KEY, p int REFERENCES t ON DELETE CASCADE, m int)");
         a.run("CREATE INDEX ON c (p); INSERT INTO c SELECT i, i, 0 FROM generate_series(1, 30) i");
