@@ -595,7 +595,7 @@ final class PercolatorTransaction implements InternalTransaction {
         if (!lifetime.hasEnded() && !locks.table().isBorrowed()) {
             locks.verify();
             if (isOptimistic() && !hasWrites()) {
-                locks.verifyNoted();
+                locking.verifyNoted();
             }
         }
     }

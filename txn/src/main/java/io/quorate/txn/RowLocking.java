@@ -3,6 +3,7 @@ package io.quorate.txn;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Shortcut;
 import io.quorate.region.api.HeldLock;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
@@ -22,6 +23,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -287,6 +289,33 @@ final class RowLocking {
             snapshots.renew();
         }
         return value;
+    }
+
+    /// For an optimistic transaction without writes: fails if a row has changed in a way that its noted lock would have prevented.
+    /// The locks of other transactions are no conflict, since this one can be ordered before them.
+    void verifyNoted() {
+        Map<HeldLock, List<ByteSlice>> noted = locks.notedByLock();
+        if (noted.isEmpty()) {
+            return;
+        }
+        Timestamp now = services.oracle().next();
+        noted.forEach((lock, keys) -> {
+            if (lock.mode() == RowLock.KEY_SHARE
+                    ? !presentAt(now, keys).containsAll(presentAt(lock.since(), keys))
+                    : mayHaveChanged(keys, lock.since(), now)) {
+                throw Conflicts.newerRow(false);
+            }
+        });
+    }
+
+    private Set<ByteSlice> presentAt(Timestamp snapshot, List<ByteSlice> keys) {
+        return snapshots.unvalidatedReader(snapshot).getAll(keys, ValueBudget.ofLocks()).keySet();
+    }
+
+    private boolean mayHaveChanged(List<ByteSlice> keys, Timestamp from, Timestamp to) {
+        List<KeyRange> spans =
+                keys.stream().map(key -> new KeyRange(key, key.successor())).toList();
+        return services.committer().validate(lifetime.start(), spans, from, to) != null;
     }
 
     void changesKeyOf(ByteSlice key) {

@@ -454,8 +454,8 @@ final class TransactionLocks {
         }
     }
 
-    /// Checks the noted locks as a prewrite would: takes them at their timestamps, and releases them.
-    void verifyNoted() {
+    /// The keys that have a noted lock, in order, grouped by that lock.
+    Map<HeldLock, List<ByteSlice>> notedByLock() {
         Map<HeldLock, List<ByteSlice>> groups = new LinkedHashMap<>();
         for (ByteSlice key : noted.keys()) {
             groups.computeIfAbsent(
@@ -463,17 +463,7 @@ final class TransactionLocks {
                             _ -> new ArrayList<>())
                     .add(key);
         }
-        Mark before = mark();
-        try {
-            groups.forEach((lock, keys) ->
-                    send(keys, lock, null, OnNewer.FAIL, WaitPolicy.NOWAIT, false, null));
-        } catch (QuorateException error) {
-            throw error.code() == ErrorCode.LOCK_NOT_AVAILABLE
-                    ? Conflicts.rolledBack("another transaction holds a row that it locked", false)
-                    : error;
-        } finally {
-            releaseSince(before);
-        }
+        return groups;
     }
 
     Mark mark() {

@@ -136,7 +136,7 @@ public interface InternalTransaction extends Transaction {
 
     /// Fails with 40001 if a row lock was lost with its leader and another transaction has used the row, which otherwise
     /// shows at the commit. It sends every locked key to its region. An optimistic transaction without writes fails if
-    /// one of its locks has a conflict, which its commit does not check.
+    /// a row that it locked has changed, which its commit does not check.
     void checkLocks();
 
     /// Lifts the [AgeLimit] for work whose duration grows with a table, unless the transaction has already expired.

@@ -19,6 +19,7 @@ import io.quorate.sql.exec.constraint.CheckReplanner;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Stages;
+import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.runner.Admission.Admitted;
@@ -33,7 +34,9 @@ import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.InternalTransaction.InternalView;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -266,14 +269,23 @@ public final class StatementRunner {
                 });
     }
 
-    /// In optimistic mode the prewrites check the row locks, but a transaction without writes sends none.
+    /// In optimistic mode the prewrites check the row locks, but a transaction without writes sends none. Its client relies
+    /// only on those of locking clauses, and not on the lock of a row that a change has skipped.
     private void checkOptimisticLocks() {
         InternalTransaction open = transactions.active().current();
         if (open != null
                 && !open.hasWrites()
-                && transactions.active().lockMode() == LockMode.OPTIMISTIC) {
+                && transactions.active().lockMode() == LockMode.OPTIMISTIC
+                && hasRunLockingClause()) {
             open.checkLocks();
         }
+    }
+
+    /// The table locks show this for forwarded statements and routines too.
+    private boolean hasRunLockingClause() {
+        Set<TableLockMode> modes = EnumSet.noneOf(TableLockMode.class);
+        transactions.locks().forEachTableLock((_, mode) -> modes.add(mode));
+        return modes.contains(TableLockMode.ROW_SHARE);
     }
 
     /// Runs the deferred checks and triggers that are due, unless they have been dropped.
