@@ -95,6 +95,7 @@ public enum ClusterFeature {
     LARGE_OBJECTS(4, "a large object"),
     DISABLED_FOREIGN_KEYS(4, "a disabled foreign key"),
     EXPECTED_VOTES(5, "a list of the groups that count on a node"),
+    ROWS_CHANGED_WITH_SCHEMA(5, "a record of rows that changed with their table's definition"),
     ;
 
     private final int since;

@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// @param statistics what the planner knows of the rows; null if nothing
 /// @param replicas how many its rows are to have; 0 for the cluster's default
 /// @param disabledForeignKeys the oids of the keys, from or to this table, that neither check nor act on changes of its rows
+/// @param rowsChangedIn the last version whose transaction also changed rows, under an exclusive lock; 0 for none
 public record TableDescriptor(
         long oid,
         String schema,
@@ -68,7 +69,8 @@ public record TableDescriptor(
         Inheritance inheritance,
         RowSecurity rowSecurity,
         TablePlacement placement,
-        List<Long> disabledForeignKeys)
+        List<Long> disabledForeignKeys,
+        int rowsChangedIn)
         implements Relation, CatalogObject.InSchema {
 
     /// A table's row type has the table's oid, and arrays of it that oid plus this.
@@ -430,6 +432,11 @@ public record TableDescriptor(
     /// The same version, accepting no writers of older ones.
     public TableDescriptor withoutOlderWriters() {
         return sameVersion().set(TableDescriptor::compatibleSince).to(version).build();
+    }
+
+    /// The same version, noting that its transaction also changed rows.
+    public TableDescriptor withChangedRows() {
+        return sameVersion().set(TableDescriptor::rowsChangedIn).to(version).build();
     }
 
     /// Keeps the version: rows written before a block are valid after it, unless a change commits.

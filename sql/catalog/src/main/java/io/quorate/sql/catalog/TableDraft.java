@@ -48,7 +48,8 @@ public final class TableDraft {
                         Inheritance.NONE,
                         RowSecurity.NONE,
                         TablePlacement.NONE,
-                        List.of()));
+                        List.of(),
+                        0));
     }
 
     TableDraft(TableDescriptor previous) {

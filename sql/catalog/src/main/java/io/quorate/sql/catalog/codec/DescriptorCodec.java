@@ -58,6 +58,9 @@ public final class DescriptorCodec {
     /// Of a table with disabled foreign keys, from cluster version 4 on.
     private static final int WITH_DISABLED_KEYS = 19;
 
+    /// Of a table whose rows were changed together with its definition, from cluster version 5 on.
+    private static final int WITH_CHANGED_ROWS = 20;
+
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
 
@@ -188,11 +191,17 @@ public final class DescriptorCodec {
         if (version >= WITH_DISABLED_KEYS) {
             writeList(table.disabledForeignKeys(), out, (oid, to) -> to.putVarLong(oid));
         }
+        if (version >= WITH_CHANGED_ROWS) {
+            out.putVarInt(table.rowsChangedIn());
+        }
         return out.toSlice();
     }
 
     /// The oldest version that has all parts of the table.
     private static int versionOf(TableDescriptor table) {
+        if (table.rowsChangedIn() != 0) {
+            return WITH_CHANGED_ROWS;
+        }
         if (!table.disabledForeignKeys().isEmpty()) {
             return WITH_DISABLED_KEYS;
         }
@@ -266,7 +275,8 @@ public final class DescriptorCodec {
                         : Inheritance.NONE,
                 version >= WITH_ROW_SECURITY ? PartCodecs.ROW_SECURITY.read(in) : RowSecurity.NONE,
                 version >= WITH_PLACEMENT ? PartCodecs.PLACEMENT.read(in) : TablePlacement.NONE,
-                version >= WITH_DISABLED_KEYS ? readList(in, ByteReader::getVarLong) : List.of());
+                version >= WITH_DISABLED_KEYS ? readList(in, ByteReader::getVarLong) : List.of(),
+                version >= WITH_CHANGED_ROWS ? in.getVarInt() : 0);
     }
 
     public static ByteSlice write(ViewDescriptor view) {
@@ -389,12 +399,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_DISABLED_KEYS) {
+        if (version < 1 || version > WITH_CHANGED_ROWS) {
             throw new CorruptBytes(
                     "a descriptor of version "
                             + version
                             + ", this release reads 1 to "
-                            + WITH_DISABLED_KEYS);
+                            + WITH_CHANGED_ROWS);
         }
         return version;
     }

@@ -907,6 +907,10 @@ public final class SchemaTransaction {
                         overlay.base(),
                         table -> table.writesBlocked() && !SchemaPublisher.isOneOf(blocks, table));
                 pin.requireReadsValidIn(overlay.base());
+                pin.written().keySet().forEach(storageChanges::noteWritten);
+            }
+            if (allows(ClusterFeature.ROWS_CHANGED_WITH_SCHEMA)) {
+                storageChanges.markChangedRows(overlay, locks);
             }
             publisher.awaitEveryoneAt(overlay.base().version());
             if (ClusterFeature.DESTROYED_STORAGE.isActive(manager.env())) {

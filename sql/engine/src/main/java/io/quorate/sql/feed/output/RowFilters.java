@@ -63,7 +63,8 @@ public record RowFilters(
                         Inheritance.NONE,
                         RowSecurity.NONE,
                         TablePlacement.NONE,
-                        List.of());
+                        List.of(),
+                        0);
         BindContext names = new BindContext(schema.get(), List.of(), SessionFormat.DEFAULT);
         ComputedColumns computed =
                 new ComputedColumns(planner.computed(table, binder.generatedOf(table, names)));

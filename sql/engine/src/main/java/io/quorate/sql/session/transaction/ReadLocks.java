@@ -164,6 +164,7 @@ public final class ReadLocks {
             }
         }
         return sharesStorage(then, now)
+                && now.rowsChangedIn() == then.rowsChangedIn()
                 && now.inheritance().parents().containsAll(then.inheritance().parents());
     }
 

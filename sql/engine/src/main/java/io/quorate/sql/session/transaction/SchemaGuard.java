@@ -21,9 +21,11 @@ import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.plan.PlanNode;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -262,6 +264,9 @@ public final class SchemaGuard {
             }
             noteReads(bound, read);
             noteLockedReads(bound, plan);
+            if (active.changesSchema() && !isBackfill(plan)) {
+                noteChangedRows(reached);
+            }
             return true;
         }
         SchemaTransaction own = active.changes();
@@ -275,6 +280,27 @@ public final class SchemaGuard {
     private void noteLockedReads(Schema bound, CompiledPlan plan) {
         readLocks.noteReads(bound, plan.locks().named());
         readLocks.noteReads(bound, plan.locks().implied());
+    }
+
+    /// Whether the plan updates only columns that this transaction has added, and that no other can therefore have read.
+    private boolean isBackfill(CompiledPlan plan) {
+        if (!(plan.physical().root() instanceof PlanNode.Update update)
+                || plan.triggers().exist()) {
+            return false;
+        }
+        TableDescriptor own = update.table().keys().table();
+        TableDescriptor committed = schemas.catalog().table(own.oid());
+        return committed != null
+                && Arrays.stream(update.positions())
+                        .allMatch(position ->
+                                committed.positionOf(own.columns().get(position).id()) < 0);
+    }
+
+    private void noteChangedRows(List<TableDescriptor> reached) {
+        SchemaTransaction own = active.changes();
+        if (own != null) {
+            writtenAmong(reached).forEach(table -> own.storageChanges().noteWritten(table.oid()));
+        }
     }
 
     /// As [#admit], for work that reads tables without a plan.
@@ -378,6 +404,7 @@ public final class SchemaGuard {
         }
         locks.fence();
         List<TableDescriptor> written = noteWritten(bound, reached);
+        noteChangedRows(reached);
         if (fixed != null && !fixed.covers(written, false)) {
             throw SchemaPin.schemaChanged();
         }

@@ -280,6 +280,9 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     public void change(DataStatement statement) {
         Schema schema = session.schema();
         CompiledPlan plan = planner.planForSystem(statement, schema);
+        plan.physical()
+                .changedTables()
+                .forEach(table -> changes().storageChanges().noteWritten(table.oid()));
         try (Execution execution = start(plan, schema)) {
             while (execution.next() != null) {
                 Cancellation.check();
