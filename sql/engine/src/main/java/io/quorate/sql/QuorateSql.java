@@ -258,6 +258,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                 new SystemCatalog(
                         env.metrics(),
                         functions,
+                        memory.systemViewBytesMax(),
                         List.of(
                                 StatementsView.of(monitor),
                                 TableRegionsView.of(env, regions),

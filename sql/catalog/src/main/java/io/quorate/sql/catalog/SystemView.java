@@ -28,9 +28,48 @@ public record SystemView(
         String schema,
         String name,
         List<SystemColumn> columns,
-        Function<SystemContext, Iterable<@Nullable Object[]>> rows,
+        Rows rows,
         @Nullable StoredRows storedRows)
         implements Relation {
+    /// Computes the rows of a view for one scan.
+    @FunctionalInterface
+    public interface Rows {
+        void produce(SystemContext context, Scan scan);
+
+        /// All rows, in a list that is not counted. For small views only.
+        default List<@Nullable Object[]> apply(SystemContext context) {
+            List<@Nullable Object[]> all = new ArrayList<>();
+            produce(context, all::add);
+            return all;
+        }
+    }
+
+    /// Takes the rows of a view, either one by one or as one shared copy. It drops those that its conditions exclude, and counts the
+    /// memory of the others.
+    @FunctionalInterface
+    public interface Scan {
+        void add(@Nullable Object[] row);
+
+        /// Takes rows whose memory a cache counts until `release` is called.
+        default void share(Iterable<@Nullable Object[]> rows, Runnable release) {
+            try {
+                rows.forEach(this::add);
+            } finally {
+                release.run();
+            }
+        }
+
+        /// Whether [#admits] can be false.
+        default boolean hasConditions() {
+            return false;
+        }
+
+        /// False if no row with this value is wanted, so that it need not be computed.
+        default boolean admits(int column, @Nullable Object value) {
+            return true;
+        }
+    }
+
     /// Rows that are keyed by the oid in their first column.
     public interface StoredRows {
         /// @param oid null for all rows
@@ -38,13 +77,18 @@ public record SystemView(
                 InternalTransaction transaction, Schema schema, @Nullable Long oid);
     }
 
+    public SystemView(long oid, String schema, String name, List<SystemColumn> columns, Rows rows) {
+        this(oid, schema, name, columns, rows, null);
+    }
+
+    /// For a view whose size does not grow with the catalog.
     public SystemView(
             long oid,
             String schema,
             String name,
             List<SystemColumn> columns,
             Function<SystemContext, Iterable<@Nullable Object[]>> rows) {
-        this(oid, schema, name, columns, rows, null);
+        this(oid, schema, name, columns, (context, scan) -> rows.apply(context).forEach(scan::add));
     }
 
     public SystemView {

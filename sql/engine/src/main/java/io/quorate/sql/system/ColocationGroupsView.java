@@ -9,7 +9,6 @@ import io.quorate.sql.ddl.region.ColocationGroup;
 import io.quorate.sql.ddl.region.ColocationGroup.Member;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.type.SqlType;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +31,12 @@ public final class ColocationGroupsView {
                         new SystemColumn("table_name", SqlType.TEXT, true),
                         new SystemColumn("index_name", SqlType.TEXT, false),
                         new SystemColumn("leader_zone", SqlType.TEXT, false)),
-                context -> rows(env, context.schema()));
+                (context, scan) -> fill(env, context.schema(), scan));
     }
 
-    private static List<@Nullable Object[]> rows(Env env, Schema schema) {
+    private static void fill(Env env, Schema schema, SystemView.Scan rows) {
         CatalogPlacement placement = CatalogPlacement.inEffect(schema.catalog(), env);
-        List<@Nullable Object[]> rows = new ArrayList<>();
+
         for (ColocationGroup group : placement.groups()) {
             if (schema.table(group.root()) == null) {
                 continue;
@@ -54,6 +53,5 @@ public final class ColocationGroupsView {
                         });
             }
         }
-        return rows;
     }
 }

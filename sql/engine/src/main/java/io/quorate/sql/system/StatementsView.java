@@ -35,7 +35,8 @@ public final class StatementsView {
                 SHAPE.schema(),
                 SHAPE.name(),
                 SHAPE.columns(),
-                context -> rows(monitor, context));
+                (context, scan) ->
+                        RowSet.stream(SHAPE, context, scan, rows -> fill(monitor, context, rows)));
     }
 
     /// `pg_stat_statements_reset`.
@@ -59,10 +60,10 @@ public final class StatementsView {
         }
     }
 
-    private static List<@Nullable Object[]> rows(StatementMonitor monitor, SystemContext context) {
+    private static void fill(StatementMonitor monitor, SystemContext context, RowSet rows) {
         Principal reader = Principal.of(context);
         boolean readsAll = reader.hasPrivilegesOf(RoleDirectory.READ_ALL_STATS);
-        RowSet rows = new RowSet(SHAPE, context.schema().database().name());
+
         for (StatementTotals totals : monitor.totals()) {
             RowSet.Row row =
                     rows.row()
@@ -83,7 +84,6 @@ public final class StatementsView {
                         .set("plan", totals.plan().isEmpty() ? null : totals.plan());
             }
         }
-        return rows.rows(context);
     }
 
     private static void setTiming(RowSet.Row row, String stage, Timing timing) {

@@ -44,6 +44,10 @@ final class StatisticsView {
                 SessionFormat.DEFAULT.withNames(
                         new CatalogNames(new ObjectIndex(schema), routines, List.of()));
         for (TableDescriptor table : schema.tables()) {
+            if (!rows.admits("schemaname", table.schema())
+                    || !rows.admits("tablename", table.name())) {
+                continue;
+            }
             TableStatistics statistics = table.statistics();
             if (statistics == null || statistics.rows() == 0 || reader.isLimitedByPolicies(table)) {
                 continue;

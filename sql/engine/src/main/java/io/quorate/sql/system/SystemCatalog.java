@@ -38,6 +38,7 @@ import io.quorate.sql.system.routine.RoutineFamily;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.system.view.TypeTable;
+import io.quorate.sql.system.view.ViewCache;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import java.util.ArrayList;
@@ -63,14 +64,16 @@ public final class SystemCatalog {
     private final ObjectIndex.Keeper objects = new ObjectIndex.Keeper();
 
     public SystemCatalog(Metrics metrics, Functions functions) {
-        this(metrics, functions, List.of(), _ -> {});
+        this(metrics, functions, Long.MAX_VALUE, List.of(), _ -> {});
     }
 
+    /// @param cacheBytesMax the limit of the [ViewCache]
     /// @param more views that read the running node, and bring their own columns
     /// @param stored registers the contents that are read from the cluster
     public SystemCatalog(
             Metrics metrics,
             Functions functions,
+            long cacheBytesMax,
             List<SystemView> more,
             Consumer<Contents> stored) {
         binder = new Binder(functions);
@@ -91,11 +94,13 @@ public final class SystemCatalog {
                                         false,
                                         view.columns())));
         Contents contents =
-                new Contents(context ->
-                        definitions(
-                                context.schema(),
-                                context.searchPath().get(),
-                                context.format().get()));
+                new Contents(
+                        context ->
+                                definitions(
+                                        context.schema(),
+                                        context.searchPath().get(),
+                                        context.format().get()),
+                        new ViewCache(metrics, cacheBytesMax));
         TypeTable types = new TypeTable();
         RoleFamily.register(contents);
         new ClassFamily(

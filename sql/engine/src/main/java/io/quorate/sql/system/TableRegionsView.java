@@ -67,11 +67,11 @@ public final class TableRegionsView {
                         new SystemColumn("colocation_group", SqlType.TEXT, false),
                         new SystemColumn("slice", SqlType.TEXT, false),
                         new SystemColumn("leader_zone", SqlType.TEXT, false)),
-                context -> rows(env, regions, context));
+                (context, scan) -> fill(env, regions, context, scan));
     }
 
-    private static List<@Nullable Object[]> rows(
-            Env env, RegionClient client, SystemContext context) {
+    private static void fill(
+            Env env, RegionClient client, SystemContext context, SystemView.Scan rows) {
         Principal reader = Principal.of(context);
         if (!reader.hasPrivilegesOf(RoleDirectory.MONITOR)) {
             throw Principal.refusal("permission denied for view table_regions")
@@ -95,7 +95,7 @@ public final class TableRegionsView {
         CatalogPlacement placement = CatalogPlacement.inEffect(catalog, env);
         RegionSlices slices = new RegionSlices(placement.groups(), regions.navigableKeySet());
         SessionFormat format = context.format().get();
-        List<@Nullable Object[]> rows = new ArrayList<>();
+
         regions.forEach((start, region) -> {
             String startKey = keys == null || start.isEmpty() ? null : keys.of(start);
             region.tables()
@@ -119,7 +119,6 @@ public final class TableRegionsView {
                                 placement.zoneAt(start)));
             }
         });
-        return rows;
     }
 
     private static void add(

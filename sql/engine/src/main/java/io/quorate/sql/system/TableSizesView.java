@@ -35,11 +35,11 @@ public final class TableSizesView {
                         new SystemColumn("table_name", SqlType.TEXT, true),
                         new SystemColumn("table_bytes", SqlType.INT8, false),
                         new SystemColumn("index_bytes", SqlType.INT8, false)),
-                context -> rows(env, regions, context));
+                (context, scan) -> fill(env, regions, context, scan));
     }
 
-    private static List<@Nullable Object[]> rows(
-            Env env, RegionClient regions, SystemContext context) {
+    private static void fill(
+            Env env, RegionClient regions, SystemContext context, SystemView.Scan scan) {
         Principal reader = Principal.of(context);
         if (!reader.hasPrivilegesOf(RoleDirectory.MONITOR)) {
             throw Principal.refusal("permission denied for view table_sizes")
@@ -50,10 +50,14 @@ public final class TableSizesView {
             RelationSizes sizes = new RelationSizes(regions, schema, reader);
             String database = schema.database().name();
             for (TableDescriptor table : schema.tables()) {
-                rows.add(() -> row(database, table, sizes));
+                if (scan.admits(0, database)
+                        && scan.admits(1, table.schema())
+                        && scan.admits(2, table.name())) {
+                    rows.add(() -> row(database, table, sizes));
+                }
             }
         }
-        return Parallel.all(env, "table-sizes", TABLES_AT_ONCE, rows);
+        Parallel.all(env, "table-sizes", TABLES_AT_ONCE, rows).forEach(scan::add);
     }
 
     private static @Nullable Object[] row(

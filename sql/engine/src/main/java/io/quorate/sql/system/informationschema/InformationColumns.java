@@ -49,6 +49,9 @@ public final class InformationColumns {
 
     private void columns(Schema schema, Definitions definitions, RowSet rows) {
         for (Shape shape : systemRelations) {
+            if (!admits(rows, shape.schema(), shape.name())) {
+                continue;
+            }
             int number = 0;
             for (RelationColumn column : shape.columns()) {
                 column(rows, shape.schema(), shape.name(), ++number, column)
@@ -57,6 +60,9 @@ public final class InformationColumns {
             }
         }
         for (ViewDescriptor view : schema.views()) {
+            if (!admits(rows, view.schema(), view.name())) {
+                continue;
+            }
             List<Long> domains = definitions.domains(view);
             int number = 0;
             for (ViewColumn column : view.columns()) {
@@ -72,7 +78,7 @@ public final class InformationColumns {
             }
         }
         for (TableDescriptor table : ListedTable.tables(schema)) {
-            if (table.query() != null) {
+            if (table.query() != null || !admits(rows, table.schema(), table.name())) {
                 continue;
             }
             for (ColumnDescriptor column : table.visibleColumns()) {
@@ -100,6 +106,10 @@ public final class InformationColumns {
                 }
             }
         }
+    }
+
+    private static boolean admits(RowSet rows, String schemaName, String table) {
+        return rows.admits("table_schema", schemaName) && rows.admits("table_name", table);
     }
 
     private RowSet.Row column(

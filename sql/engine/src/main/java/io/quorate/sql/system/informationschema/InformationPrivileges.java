@@ -161,6 +161,9 @@ public final class InformationPrivileges {
                     .filter(object ->
                             object.kind() == Kind.TABLE
                                     && !object.noun().equals("materialized view"))
+                    .filter(object ->
+                            rows.admits("table_schema", object.namespace())
+                                    && rows.admits("table_name", object.name()))
                     .toList();
         }
 

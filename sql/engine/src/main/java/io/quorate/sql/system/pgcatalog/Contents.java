@@ -6,26 +6,23 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
+import io.quorate.sql.system.view.ViewCache;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// What computes the rows of each relation. A relation for which nothing is registered is empty: we
 /// have no objects of its kind.
 public final class Contents {
-    private final Map<
-                    String, Function<Shape, Function<SystemContext, Iterable<@Nullable Object[]>>>>
-            makers = new LinkedHashMap<>();
+    private final Map<String, Function<Shape, SystemView.Rows>> makers = new LinkedHashMap<>();
 
     private final Map<String, SystemView.StoredRows> stored = new LinkedHashMap<>();
     private final Function<SystemContext, Definitions> definitions;
+    private final ViewCache cache;
 
-    public Contents(Function<SystemContext, Definitions> definitions) {
+    public Contents(Function<SystemContext, Definitions> definitions, ViewCache cache) {
+        this.cache = cache;
         this.definitions = definitions;
     }
 
@@ -60,7 +57,7 @@ public final class Contents {
                     onRead.accept(context);
                     return context.schema();
                 };
-        put(schemaName, relation, shape -> new KeptRows<>(shape, schemaOf, content::fill)::rows);
+        put(schemaName, relation, shape -> cache.register(shape, schemaOf, content::fill));
     }
 
     /// Rows that are kept until the schema, or the reader's search path or formats, differ.
@@ -69,12 +66,11 @@ public final class Contents {
                 schemaName,
                 relation,
                 shape ->
-                        new KeptRows<>(
-                                        shape,
-                                        definitions,
-                                        (shown, rows) ->
-                                                content.fill(shown.names().schema(), shown, rows))
-                                ::rows);
+                        cache.register(
+                                shape,
+                                definitions,
+                                (shown, rows) ->
+                                        content.fill(shown.names().schema(), shown, rows)));
     }
 
     public void ofSession(String schemaName, String relation, OfSession content) {
@@ -82,11 +78,9 @@ public final class Contents {
                 schemaName,
                 relation,
                 shape ->
-                        context -> {
-                            RowSet rows = new RowSet(shape, context.schema().database().name());
-                            content.fill(context, rows);
-                            return rows.rows(context);
-                        });
+                        (context, scan) ->
+                                RowSet.stream(
+                                        shape, context, scan, rows -> content.fill(context, rows)));
     }
 
     /// Rows that follow the computed ones, if there are any.
@@ -102,7 +96,7 @@ public final class Contents {
                 shape.schema(),
                 shape.name(),
                 shape.columns(),
-                maker == null ? _ -> List.of() : maker.apply(shape),
+                maker == null ? (_, _) -> {} : maker.apply(shape),
                 stored.remove(shape.schema() + "." + shape.name()));
     }
 
@@ -112,43 +106,8 @@ public final class Contents {
         Check.that(stored.isEmpty(), "each content has its relation: %s", stored.keySet());
     }
 
-    private void put(
-            String schemaName,
-            String relation,
-            Function<Shape, Function<SystemContext, Iterable<@Nullable Object[]>>> maker) {
+    private void put(String schemaName, String relation, Function<Shape, SystemView.Rows> maker) {
         var before = makers.put(schemaName + "." + relation, maker);
         Check.that(before == null, "%s is registered once", relation);
-    }
-
-    /// The rows for the key asked for last. Sessions share them and nobody changes them.
-    private static final class KeptRows<K> {
-        private final Shape shape;
-        private final Function<SystemContext, K> keyOf;
-        private final BiConsumer<K, RowSet> content;
-        private final AtomicReference<@Nullable Kept> kept = new AtomicReference<>();
-
-        private record Kept(Object key, RowSet rows) {}
-
-        KeptRows(Shape shape, Function<SystemContext, K> keyOf, BiConsumer<K, RowSet> content) {
-            this.shape = shape;
-            this.keyOf = keyOf;
-            this.content = content;
-        }
-
-        Iterable<@Nullable Object[]> rows(SystemContext context) {
-            K key = keyOf.apply(context);
-            Kept last = kept.get();
-            if (last == null || !last.key().equals(key)) {
-                String database = context.schema().database().name();
-                RowSet rows =
-                        last == null
-                                ? new RowSet(shape, database)
-                                : last.rows().successor(shape, database);
-                content.accept(key, rows);
-                last = new Kept(key, rows);
-                kept.set(last);
-            }
-            return last.rows().rows(context);
-        }
     }
 }

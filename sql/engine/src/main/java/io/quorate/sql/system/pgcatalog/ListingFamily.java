@@ -75,6 +75,10 @@ public final class ListingFamily {
             }
         }
         for (ViewDescriptor view : schema.views()) {
+            if (!rows.admits("schemaname", view.schema())
+                    || !rows.admits("viewname", view.name())) {
+                continue;
+            }
             rows.row()
                     .set("schemaname", view.schema())
                     .set("viewname", view.name())
@@ -101,6 +105,10 @@ public final class ListingFamily {
     private void indexes(Schema schema, Definitions definitions, RowSet rows) {
 
         for (TableDescriptor table : ListedTable.tables(schema)) {
+            if (!rows.admits("schemaname", table.schema())
+                    || !rows.admits("tablename", table.name())) {
+                continue;
+            }
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 rows.row()
                         .set("schemaname", table.schema())
@@ -119,6 +127,10 @@ public final class ListingFamily {
         Schema schema = context.schema();
         Principal reader = Principal.of(context);
         for (SequenceDescriptor sequence : schema.sequences()) {
+            if (!rows.admits("schemaname", sequence.schema())
+                    || !rows.admits("sequencename", sequence.name())) {
+                continue;
+            }
             boolean mayRead =
                     reader.has(Right.SELECT, Securable.of(sequence))
                             || reader.has(Right.USAGE, Securable.of(sequence));

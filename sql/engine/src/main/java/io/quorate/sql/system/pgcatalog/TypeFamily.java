@@ -65,7 +65,7 @@ public final class TypeFamily {
                         rows.addRelation(
                                 schema, view, seen -> userType(seen, view.rowType(), rows)));
         for (TypeDescriptor made : described) {
-            RowSet.Row row = userType(schema, made, rows);
+            RowSet.Row row = elementType(schema, made, rows);
             if (made instanceof TypeDescriptor.DomainType domain) {
                 row.set("typtype", "d")
                         .set("typinput", DOMAIN_IN)
@@ -86,6 +86,7 @@ public final class TypeFamily {
                                 "typdefault",
                                 definitions.expression(domain.defaultSql(), null, false));
             }
+            arrayType(schema, made, rows);
         }
         rows.addTables(
                 schema,
@@ -96,8 +97,13 @@ public final class TypeFamily {
                 });
     }
 
-    /// Adds the type and its array type, and returns the row of the first.
-    private RowSet.Row userType(Schema schema, TypeDescriptor made, RowSet rows) {
+    /// Adds the type and its array type.
+    private void userType(Schema schema, TypeDescriptor made, RowSet rows) {
+        elementType(schema, made, rows);
+        arrayType(schema, made, rows);
+    }
+
+    private RowSet.Row elementType(Schema schema, TypeDescriptor made, RowSet rows) {
         long namespace = Oids.schema(schema, made.schema());
         TypeTable.Entry entry = types.of(made.type());
         RowSet.Row row =
@@ -115,6 +121,10 @@ public final class TypeFamily {
         if (made instanceof TypeDescriptor.CompositeType composite) {
             row.set("typrelid", composite.relationOid());
         }
+        return row;
+    }
+
+    private void arrayType(Schema schema, TypeDescriptor made, RowSet rows) {
         SqlType array = SqlType.arrayOf(made.type());
         if (array != null) {
             type(rows, array, TypeTable.ofArray(made.oid()))
@@ -125,10 +135,9 @@ public final class TypeFamily {
                             "typcollation",
                             CollationFamily.oid(
                                     DeclaredDomains.collationOf(made.oid(), schema),
-                                    entry.collation()))
-                    .set("typnamespace", namespace);
+                                    types.of(made.type()).collation()))
+                    .set("typnamespace", Oids.schema(schema, made.schema()));
         }
-        return row;
     }
 
     private static RowSet.Row type(RowSet rows, SqlType type, TypeTable.Entry entry) {

@@ -73,12 +73,18 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
                 STATUS.schema(),
                 STATUS.name(),
                 STATUS.columns(),
-                context -> {
-                    RowSet rows = new RowSet(STATUS, context.schema().database().name());
-                    statesIn(context.schema())
-                            .forEach(state -> describe(state, Principal.of(context), rows.row()));
-                    return rows.rows(context);
-                });
+                (context, scan) ->
+                        RowSet.stream(
+                                STATUS,
+                                context,
+                                scan,
+                                rows ->
+                                        statesIn(context.schema())
+                                                .forEach(state ->
+                                                        describe(
+                                                                state,
+                                                                Principal.of(context),
+                                                                rows.row()))));
     }
 
     private void listSubscriptions(SystemContext context, RowSet rows) {

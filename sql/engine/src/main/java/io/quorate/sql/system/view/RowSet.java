@@ -2,17 +2,16 @@ package io.quorate.sql.system.view;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SchemaReads;
+import io.quorate.sql.catalog.SystemView.Scan;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,18 +20,27 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of one relation while they are computed. Values are given by column name; a column that
-/// is not given is null, or the zero of its type where it may not be null.
+/// is not given is null, or the zero of its type where it may not be null. A row is complete when the next one begins. It then goes to a scan or
+/// to a cached copy, so this class holds only one row.
 public final class RowSet {
     private final Map<String, Integer> positions = new LinkedHashMap<>();
     private final String database;
     private final @Nullable Object[] blank;
-    private final List<Row> rows = new ArrayList<>();
+    private final Sink sink;
+    private @Nullable Row current;
 
-    /// By the oid of the table.
-    private final Map<Long, TableRows> byTable = new HashMap<>();
+    /// Takes complete rows.
+    interface Sink {
+        void add(Row row);
 
-    /// Those of an earlier state of the relation, until they are taken over.
-    private Map<Long, TableRows> earlier = Map.of();
+        /// See [Scan#admits].
+        boolean admits(int column, @Nullable Object value);
+
+        /// See [RowSet#addRelation].
+        default void addRelation(Schema schema, Relation described, Consumer<Schema> fill) {
+            fill.accept(schema);
+        }
+    }
 
     /// Adds the rows that describe one table. It reads nothing but its arguments and constants.
     @FunctionalInterface
@@ -40,10 +48,38 @@ public final class RowSet {
         void fill(Schema schema, ListedTable table, RowSet rows);
     }
 
-    private record TableRows(Relation table, SchemaReads reads, List<Row> rows) {}
+    /// Passes the rows that the reader may see to a scan.
+    public static void stream(
+            Shape shape, SystemContext context, Scan scan, Consumer<RowSet> content) {
+        Principal reader = Principal.of(context);
+        fill(
+                shape,
+                context,
+                content,
+                new Sink() {
+                    @Override
+                    public void add(Row row) {
+                        if (row.isVisibleTo(reader)) {
+                            scan.add(row.values);
+                        }
+                    }
+
+                    @Override
+                    public boolean admits(int column, @Nullable Object value) {
+                        return scan.admits(column, value);
+                    }
+                });
+    }
+
+    static void fill(Shape shape, SystemContext context, Consumer<RowSet> content, Sink sink) {
+        RowSet rows = new RowSet(shape, context.schema().database().name(), sink);
+        content.accept(rows);
+        rows.completeRow();
+    }
 
     /// @param database the name of the one that the rows describe
-    public RowSet(Shape shape, String database) {
+    private RowSet(Shape shape, String database, Sink sink) {
+        this.sink = sink;
         this.database = database;
         List<SystemColumn> columns = shape.columns();
         blank = new Object[columns.size()];
@@ -53,61 +89,44 @@ public final class RowSet {
         }
     }
 
-    /// An empty set of the same relation, which takes the rows of unchanged tables from this one.
-    public RowSet successor(Shape shape, String newDatabase) {
-        RowSet next = new RowSet(shape, newDatabase);
-        next.earlier = byTable;
-        return next;
+    /// False if no row with this value is wanted. Asking only saves the work of computing such rows.
+    public boolean admits(String column, @Nullable Object value) {
+        return sink.admits(Check.present(positions.get(column), column), value);
     }
 
-    /// Adds the rows of every table and partition; once for a relation, and after any [#addRelation].
+    /// Adds the rows of every table and partition.
     public void addTables(Schema schema, OfTable content) {
         for (ListedTable listed : ListedTable.all(schema)) {
             addRelation(schema, listed.table(), seen -> content.fill(seen, listed, this));
         }
-        earlier = Map.of();
     }
 
     /// Adds the rows that describe a table or view. It reuses the earlier ones unless something that `fill` read has changed.
-    @SuppressWarnings("ReferenceEquality") // Versions of a catalog share what has not changed.
     public void addRelation(Schema schema, Relation described, Consumer<Schema> fill) {
-        TableRows known = earlier.get(described.oid());
-        if (known != null && known.table() == described && known.reads().holdIn(schema)) {
-            rows.addAll(known.rows());
-        } else {
-            int first = rows.size();
-            SchemaReads.Recorded<List<Row>> made =
-                    SchemaReads.record(
-                            schema,
-                            seen -> {
-                                fill.accept(seen);
-                                return List.copyOf(rows.subList(first, rows.size()));
-                            });
-            known = new TableRows(described, made.reads(), made.result());
-        }
-        byTable.put(described.oid(), known);
+        completeRow();
+        sink.addRelation(
+                schema,
+                described,
+                seen -> {
+                    fill.accept(seen);
+                    completeRow();
+                });
     }
 
-    /// Begins a row.
+    /// Begins a row, and completes the previous one.
     public Row row() {
-        rows.add(new Row(positions, database, blank.clone()));
-        return rows.getLast();
+        completeRow();
+        Cancellation.step();
+        current = new Row(positions, database, blank.clone());
+        return current;
     }
 
-    /// Those that a session may see.
-    public List<@Nullable Object[]> rows(SystemContext context) {
-        Principal reader = null;
-        List<@Nullable Object[]> visible = new ArrayList<>(rows.size());
-        for (Row row : rows) {
-            if (row.isVisible != null) {
-                reader = reader != null ? reader : Principal.of(context);
-                if (!row.isVisible.test(reader)) {
-                    continue;
-                }
-            }
-            visible.add(row.values);
+    private void completeRow() {
+        if (current != null) {
+            current.isComplete = true;
+            sink.add(current);
+            current = null;
         }
-        return visible;
     }
 
     private static Object zero(SqlType type) {
@@ -140,12 +159,13 @@ public final class RowSet {
         };
     }
 
-    /// A row being filled. It does not refer to its set, which a successor must not keep alive.
+    /// A row being filled. It does not refer to its set, which a cached copy must not keep alive.
     public static final class Row {
         private final Map<String, Integer> positions;
         private final String database;
         private final @Nullable Object[] values;
         private @Nullable Predicate<Principal> isVisible;
+        private boolean isComplete;
 
         private Row(Map<String, Integer> positions, String database, @Nullable Object[] values) {
             this.positions = positions;
@@ -153,8 +173,17 @@ public final class RowSet {
             this.values = values;
         }
 
+        @Nullable Object[] values() {
+            return values;
+        }
+
+        boolean isVisibleTo(Principal reader) {
+            return isVisible == null || isVisible.test(reader);
+        }
+
         /// Hides the row from other readers.
         public Row visibleTo(Predicate<Principal> readers) {
+            Check.that(!isComplete, "a row is filled before the next one begins");
             isVisible = readers;
 
             return this;
@@ -163,6 +192,7 @@ public final class RowSet {
         public Row set(String column, @Nullable Object value) {
             Integer position = Check.present(positions.get(column), column);
             Check.that(!(value instanceof Integer), "integers are Long: %s", column);
+            Check.that(!isComplete, "a row is filled before the next one begins");
             values[position] = value;
             return this;
         }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class ViewScanOperator implements Operator {
     private final PlanNode.ViewScan node;
     private final Frame frame;
+    private final ViewRows computed;
     private Iterator<@Nullable Object[]> rows = Collections.emptyIterator();
 
     private @Nullable Stream<@Nullable Object[]> stored;
@@ -28,12 +29,13 @@ public final class ViewScanOperator implements Operator {
     public ViewScanOperator(PlanNode.ViewScan node, Frame frame) {
         this.node = node;
         this.frame = frame;
+        computed = new ViewRows(node, frame);
     }
 
     @Override
     public void open() {
         close();
-        rows = node.view().rows().apply(frame.context().system()).iterator();
+        rows = computed.open();
     }
 
     @Override
@@ -98,6 +100,7 @@ public final class ViewScanOperator implements Operator {
 
     @Override
     public void close() {
+        computed.close();
         if (stored != null) {
             stored.close();
             stored = null;

@@ -41,6 +41,11 @@ public final class NodeMemory {
         return heap;
     }
 
+    /// The limit of the node's cached rows of system views, beside the two parts.
+    public long systemViewBytesMax() {
+        return spillableBytesMax / 2;
+    }
+
     public long heldBytes() {
         return spillableBytes.get() + fixedBytes.get();
     }

@@ -71,6 +71,11 @@ public final class Workspace implements AutoCloseable {
         closers.add(action);
     }
 
+    /// Withdraws an action that [#onClose] has registered, unless it has run.
+    public void cancelOnClose(Runnable action) {
+        closers.reversed().remove(action);
+    }
+
     /// Rows to keep in order.
     public HeldRows holdRows() {
         return new HeldRows(spillable());
