@@ -84,6 +84,13 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} is off by {{ $value }} ms"
           description: "Check NTP."
+      - alert: QuorateOracleOffset
+        expr: max by (job) (abs(quorate_tso_oracle_offset_millis)) / 1000 > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The timestamp oracle's time is off by {{ $value | humanizeDuration }}"
+          description: "Reads and restores as of a wall time are refused. Check NTP, and see Clocks in the manual."
 
   - name: quorate-storage
     rules:

@@ -142,6 +142,15 @@ final class MetaClient implements ClusterMeta, ClusterClock {
         throw unexpected(reply);
     }
 
+    @Override
+    public void advancePast(Timestamp time) {
+        ClusterFeature.ORACLE_ADVANCE.require(env);
+        TsoReply reply = channel.ask(new TsoRequest.AdvancePast(time.millis()));
+        if (!(reply instanceof TsoReply.Timestamps)) {
+            throw unexpected(reply);
+        }
+    }
+
     private static Error unexpected(TsoReply reply) {
         return Check.unreachable("the oracle's leader answered another question: " + reply);
     }

@@ -114,6 +114,7 @@ final class OracleLeader {
             case TsoRequest.ReadMap() ->
                     surelyLeads() ? new TsoReply.CurrentMap(directory.map()) : notLeader();
             case TsoRequest.ReadClockHistory() -> clockHistory();
+            case TsoRequest.AdvancePast(long millis) -> advancePast(millis);
         };
     }
 
@@ -145,6 +146,15 @@ final class OracleLeader {
         return sample == null
                 ? notLeader()
                 : new TsoReply.History(history.with(sample, sample.oracleMillis()));
+    }
+
+    /// The timestamp in the answer proves that a limit beyond the time is replicated.
+    private TsoReply advancePast(long millis) {
+        replica.term().skipTo(millis + 1);
+        TsoReply reply = timestamps(1);
+        return reply instanceof TsoReply.Timestamps(Timestamp first, _) && first.millis() <= millis
+                ? new TsoReply.TryAgain("leadership was lost")
+                : reply;
     }
 
     /// Leases that ended before the result are past their grace.

@@ -96,6 +96,7 @@ public enum ClusterFeature {
     DISABLED_FOREIGN_KEYS(4, "a disabled foreign key"),
     EXPECTED_VOTES(5, "a list of the groups that count on a node"),
     ROWS_CHANGED_WITH_SCHEMA(5, "a record of rows that changed with their table's definition"),
+    ORACLE_ADVANCE(5, "a restore to a time that is ahead of the cluster's"),
     ;
 
     private final int since;

@@ -12,6 +12,7 @@ import io.quorate.sql.internal.PartialRestoreWire;
 import io.quorate.sql.internal.backup.JobControl;
 import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.ClusterClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -229,7 +230,17 @@ public final class RestoreJob {
     }
 
     private BackupDirectory.Chain chainAt(@Nullable Timestamp at) throws IOException {
-        return at == null ? directory.latest() : directory.covering(at);
+        BackupDirectory.Chain chain = at == null ? directory.latest() : directory.covering(at);
+        if (chain.at().millis() - context.clock().wallMillis()
+                > ClusterClock.Offsets.ORACLE_MILLIS_MAX) {
+            context.output()
+                    .accept(
+                            "warning: the time to restore, "
+                                    + Progress.time(chain.at())
+                                    + ", is in the future. A cluster that is behind it must have no tables,"
+                                    + " and its time is moved ahead. It is then degraded until the clocks catch up");
+        }
+        return chain;
     }
 
     private void verify(BackupDirectory.Chain chain, TaskRunner runner) throws IOException {

@@ -3,10 +3,12 @@ package io.quorate.server.backup;
 import io.quorate.server.backup.format.Manifest;
 import io.quorate.server.backup.format.StoredBackup;
 import io.quorate.server.backup.storage.Folder;
+import io.quorate.tso.internal.ClockHistory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -18,6 +20,7 @@ public final class Retention {
     private Retention() {}
 
     /// Keeps the backups taken within `period` before the newest one, the two newest, and all that those build on.
+    /// A jump of the oracle's time does not count as age.
     /// An unreadable backup has no known time, so it goes only once a later one has expired. Deletes the newest
     /// first, so that an interruption leaves no backup without its parent.
     @SuppressWarnings("try") // the lock is only held
@@ -26,19 +29,20 @@ public final class Retention {
         BackupDirectory directory = new BackupDirectory(location);
         try (Closeable lock = location.storage().lock()) {
             Set<Long> parents = new HashSet<>();
-            long oldestMillis = 0;
+            Manifest newer = null;
+            long ageMillis = 0;
             int readable = 0;
             boolean hasExpired = false;
             for (Folder folder : directory.finished().reversed()) {
                 StoredBackup backup = directory.openIfReadable(folder, _ -> {});
                 if (backup != null) {
                     Manifest manifest = backup.manifest();
-                    if (++readable == 1) {
-                        oldestMillis = manifest.at().millis() - period.toMillis();
-                    }
+                    readable++;
+                    ageMillis += newer == null ? 0 : millisBetween(manifest, newer);
+                    newer = manifest;
                     if (parents.remove(manifest.id())
                             || readable <= NEWEST_KEPT
-                            || manifest.at().millis() >= oldestMillis) {
+                            || ageMillis <= period.toMillis()) {
                         if (!manifest.isFull()) {
                             parents.add(manifest.parent());
                         }
@@ -52,5 +56,10 @@ public final class Retention {
                 output.accept(location.storage().pathOf(folder) + " has expired and is deleted");
             }
         }
+    }
+
+    private static long millisBetween(Manifest older, Manifest newer) {
+        return Objects.requireNonNullElse(newer.clocks(), ClockHistory.EMPTY)
+                .runningMillis(older.at().millis(), newer.at().millis());
     }
 }

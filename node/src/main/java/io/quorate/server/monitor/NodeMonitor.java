@@ -188,6 +188,10 @@ public final class NodeMonitor implements AutoCloseable {
         NodeHealth.Host host = health.host();
         ClusterHealth.Member member = diagnosis.health().member(node.id());
         ClusterHealth.Fault handicap = member == null ? null : member.handicap();
+        List<String> problems = new ArrayList<>(diagnosis.problems(node.id(), host));
+        if (offsets != null) {
+            problems.addAll(offsets.problems());
+        }
         return new Overview.Node(
                 node.id().value(),
                 node.address(),
@@ -208,7 +212,7 @@ public final class NodeMonitor implements AutoCloseable {
                 member == null ? null : member.vitals(),
                 member == null ? List.of() : member.faults(),
                 handicap == null ? null : handicap.label(),
-                diagnosis.problems(node.id(), host));
+                problems);
     }
 
     private static Overview.Link describeLink(ClusterHealth.Link link) {

@@ -105,6 +105,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.WaitGraph;
@@ -482,7 +483,12 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                                                 env, meta::currentNodes, this::temporaryRows)));
         return new HistoryRetention(
                 backups.guard(
-                        new SlotKeeper(rows, schemas, services.slots(), services.changeLog())),
+                        new SlotKeeper(
+                                rows,
+                                schemas,
+                                services.slots(),
+                                services.changeLog(),
+                                ClusterClock.of(meta))),
                 schemas);
     }
 

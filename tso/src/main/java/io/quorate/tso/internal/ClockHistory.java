@@ -67,6 +67,19 @@ public record ClockHistory(List<Period> skews, Period lastOutage, long sampledMi
         return skews.stream().filter(skew -> skew.contains(millis)).findFirst().orElse(null);
     }
 
+    /// The time between two of the oracle's times without its last jump, which was an outage or a step of the clocks. If the clocks were
+    /// wrong before that jump, there may have been others, so only the time after it counts.
+    public long runningMillis(long fromMillis, long untilMillis) {
+        boolean wasSkewed =
+                skews.stream()
+                        .anyMatch(skew ->
+                                skew.fromMillis() <= lastOutage.fromMillis()
+                                        && skew.untilMillis() >= fromMillis);
+        long skippedFrom = wasSkewed ? fromMillis : Math.max(fromMillis, lastOutage.fromMillis());
+        long skipped = Math.max(0, Math.min(untilMillis, lastOutage.untilMillis()) - skippedFrom);
+        return untilMillis - fromMillis - skipped;
+    }
+
     /// @param limitMillis the oracle's limit before this sample; 0 in a new cluster
     public ClockHistory with(Sample sample, long limitMillis) {
         long oracle = sample.oracleMillis();

@@ -2,6 +2,8 @@ package io.quorate.tso.internal;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.Timestamp;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +20,26 @@ public interface ClusterClock {
     /// Asks the oracle. Null before cluster version 3, which records none.
     @Nullable ClockHistory history();
 
+    /// Makes all later timestamps greater than this one. It cannot be undone, and expires locks and leases as a step of the clocks does.
+    /// Throws 0A000 before cluster version 5.
+    void advancePast(Timestamp time);
+
     /// Milliseconds ahead of the cluster's wall time; negative if behind.
     ///
     /// @param oracleMillis null unless the node leads the oracle
-    record Offsets(long clockMillis, @Nullable Long oracleMillis) {}
+    record Offsets(long clockMillis, @Nullable Long oracleMillis) {
+        /// Well above what a change of leader usually adds.
+        public static final long ORACLE_MILLIS_MAX = 60_000;
+
+        /// The faults that make the cluster degraded.
+        public List<String> problems() {
+            return oracleMillis == null || Math.abs(oracleMillis) <= ORACLE_MILLIS_MAX
+                    ? List.of()
+                    : List.of(
+                            "the timestamp oracle is %s s %s the clocks"
+                                    .formatted(
+                                            Math.abs(oracleMillis) / 1_000,
+                                            oracleMillis > 0 ? "ahead of" : "behind"));
+        }
+    }
 }

@@ -83,6 +83,16 @@ public final class LeaderTerm implements RoleListener {
         }
     }
 
+    /// See [TimestampAllocator#skipTo]. A new term starts from the replicated limit again.
+    public void skipTo(long millis) {
+        lock.lock();
+        try {
+            allocator.skipTo(millis);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     public void limitRaised(long raisedTerm, long limitMillis) {
         lock.lock();
         try {

@@ -122,6 +122,11 @@ public final class TimestampAllocator {
                 term, first, extend ? currentMillis + WINDOW_MILLIS + slackMillis : NOT_WANTED);
     }
 
+    /// Lets physical time jump ahead, unless it is there already. The next allocation asks for the limit that this needs.
+    public void skipTo(long millis) {
+        moveTo(millis);
+    }
+
     /// Physical time as of the last allocation.
     public long currentMillis() {
         return currentMillis;

@@ -44,4 +44,8 @@ public sealed interface TsoRequest {
     /// Answered by [TsoReply.History]. Cluster version 3.
     @Tag(20)
     record ReadClockHistory() implements TsoRequest {}
+
+    /// Moves the oracle's time past that millisecond. Answered by [TsoReply.Timestamps], with a later timestamp. Cluster version 5.
+    @Tag(23)
+    record AdvancePast(long millis) implements TsoRequest {}
 }

@@ -57,6 +57,18 @@ class ClockHistoryTest {
         assertThat(ClockHistory.read(new ByteReader(out.toSlice()))).isEqualTo(history);
     }
 
+    @Test
+    void jumpsAreNoRunningTime() {
+        sample(HOUR, HOUR);
+        sample(9 * HOUR, 9 * HOUR);
+        assertThat(history.runningMillis(0, 10 * HOUR)).isEqualTo(2 * HOUR + 1_500);
+        assertThat(history.runningMillis(10 * HOUR, 12 * HOUR)).isEqualTo(2 * HOUR);
+
+        sample(9 * HOUR + 1_000, HOUR);
+        sample(20 * HOUR, 20 * HOUR);
+        assertThat(history.runningMillis(HOUR, 21 * HOUR)).as("two steps").isEqualTo(HOUR);
+    }
+
     private void sample(long oracleMillis, long wallMillis) {
         history = history.with(new ClockHistory.Sample(oracleMillis, wallMillis, false), limit);
         limit = oracleMillis + TimestampAllocator.WINDOW_MILLIS;

@@ -60,7 +60,7 @@ final class PartialRestores implements PartialRestore {
                     env, "a restore of a schema or of several tables");
         }
         SelectedPart part = new SelectedPart(request, store, env.clusterVersion());
-        restores.awaitClock(request.at());
+        restores.moveClockPast(request.at());
         PartialRestoreState state =
                 own.call(transaction -> reserve(request.id(), part, transaction));
         List<String> messages =

@@ -24,6 +24,7 @@ import io.quorate.sql.sequence.CounterStore;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
@@ -46,6 +47,9 @@ final class Restores {
 
     /// The oracle's clock is waited for if it is at most so far behind the backup.
     private static final long CLOCK_WAIT_MILLIS = 10_000;
+
+    /// The oracle is not moved beyond this time: positions in the change log overflow a few years later.
+    private static final Instant TIME_MAX = Instant.parse("2100-01-01T00:00:00Z");
 
     private final Env env;
     private final OwnTransactions own;
@@ -75,7 +79,9 @@ final class Restores {
     /// See [BackupService#beginRestore].
     List<KeyRange> begin(BackupService.Point point, long nextId, VersionPage catalog) {
         List<KeyRange> ranges = rangesOf(catalog);
-        awaitClock(point.at());
+        // A restore that is refused must not move the oracle.
+        own.dryRun(transaction -> close(transaction, point));
+        moveClockPast(point.at());
         RestoreState state = own.call(transaction -> close(transaction, point));
         if (state.phase() == Phase.CLOSING) {
             for (long id = meta.allocateIds(1); id < nextId; id = meta.allocateIds(1)) {
@@ -156,20 +162,37 @@ final class Restores {
     }
 
     /// Rows of tables without a primary key are keyed by timestamps, which must not be handed out again.
-    void awaitClock(Timestamp backup) {
+    void moveClockPast(Timestamp backup) {
         for (Timestamp now = oracle.next(); !now.isAfter(backup); now = oracle.next()) {
             if (backup.millis() - now.millis() > CLOCK_WAIT_MILLIS) {
-                throw new QuorateException(
-                                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                                "the cluster's time, %s, is before the time to restore, %s"
-                                        .formatted(
-                                                Instant.ofEpochMilli(now.millis()),
-                                                Instant.ofEpochMilli(backup.millis())))
-                        .withHint(
-                                "Correct the clocks and start the cluster with new data directories, or wait until that time.");
+                advanceOracle(now, backup);
+            } else {
+                pause();
             }
-            pause();
         }
+    }
+
+    /// The jump cannot be undone, so a cluster that already has tables is spared it.
+    private void advanceOracle(Timestamp now, Timestamp backup) {
+        Instant time = Instant.ofEpochMilli(backup.millis());
+        if (time.isAfter(TIME_MAX)) {
+            throw new QuorateException(
+                            ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+                            "the time to restore, %s, is after %s".formatted(time, TIME_MAX))
+                    .withHint("Choose an earlier backup with --time.");
+        }
+        ClusterClock clock = ClusterClock.of(meta);
+        if (clock == null || !own.call(store::load).tables().isEmpty()) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "the cluster's time, %s, is before the time to restore, %s"
+                                    .formatted(Instant.ofEpochMilli(now.millis()), time))
+                    .withHint(
+                            "Restore into a cluster without tables, whose time is then moved ahead, and copy the data from there with pg_dump.");
+        }
+        clock.advancePast(backup);
+        log.warn("a restore moved the oracle's time ahead to={}", time);
+        Events.warning(env, "clock", "a restore moved the oracle's time ahead to " + time);
     }
 
     private RestoreState close(InternalTransaction transaction, BackupService.Point point) {

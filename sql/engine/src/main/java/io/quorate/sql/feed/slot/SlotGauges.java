@@ -1,7 +1,6 @@
 package io.quorate.sql.feed.slot;
 
 import io.quorate.common.env.Env;
-import io.quorate.sql.feed.log.Lsn;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
@@ -30,8 +29,8 @@ final class SlotGauges {
         env.metrics().gauge("quorate_sql_replication_slots_lost", () -> read(Reading::lost));
     }
 
-    /// @param slots each moved to its oldest unconfirmed change, or at least to `now`
-    void update(List<Slot> slots, long now) {
+    /// @param slots each moved to its oldest unconfirmed change, or at least to `time`
+    void update(List<Slot> slots, SlotTime time) {
         long lagMillis = 0;
         long usedPercent = 0;
         long lost = 0;
@@ -39,7 +38,7 @@ final class SlotGauges {
             if (slot.state() == Slot.State.LOST) {
                 lost++;
             } else if (slot.state() == Slot.State.VALID) {
-                long millis = Lsn.millisOf(now) - Lsn.millisOf(slot.restart());
+                long millis = time.ageMillis(slot);
                 lagMillis = Math.max(lagMillis, millis);
                 usedPercent = Math.max(usedPercent, 100 * millis / slot.keepMillis());
             }

@@ -11,6 +11,8 @@ import io.quorate.sql.feed.log.Lsn;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import java.util.ArrayList;
@@ -30,8 +32,15 @@ public final class SlotKeeper implements Graveyard {
     private final SlotStore slots;
     private final ChangeLog changes;
     private final SlotGauges gauges;
+    private final @Nullable ClusterClock clock;
 
-    public SlotKeeper(Graveyard others, SchemaManager schemas, SlotStore slots, ChangeLog changes) {
+    public SlotKeeper(
+            Graveyard others,
+            SchemaManager schemas,
+            SlotStore slots,
+            ChangeLog changes,
+            @Nullable ClusterClock clock) {
+        this.clock = clock;
         this.others = others;
         this.schemas = schemas;
         this.slots = slots;
@@ -49,8 +58,12 @@ public final class SlotKeeper implements Graveyard {
         Timestamp held = others.heldAt(keptMillis);
         List<Slot> found = slots.all();
         long now = found.isEmpty() ? 0 : changes.readable();
-        List<Slot> kept = found.stream().map(this::tend).filter(Objects::nonNull).toList();
-        gauges.update(kept, now);
+        // The history is read after the time, so it has every jump before it.
+        ClockHistory history = found.isEmpty() || clock == null ? null : clock.history();
+        SlotTime time = new SlotTime(now, history == null ? 0 : history.lastOutage().untilMillis());
+        List<Slot> kept =
+                found.stream().map(slot -> tend(slot, time)).filter(Objects::nonNull).toList();
+        gauges.update(kept, time);
         for (Slot slot : kept) {
             if (slot.state() != Slot.State.LOST) {
                 held = Timestamp.min(held, Lsn.snapshotOf(slot.restart()));
@@ -67,12 +80,12 @@ public final class SlotKeeper implements Graveyard {
     }
 
     /// Null if the slot is removed. One that cannot be looked after keeps its hold.
-    private @Nullable Slot tend(Slot slot) {
+    private @Nullable Slot tend(Slot slot, SlotTime time) {
         try {
             if (removeIfAbandoned(slot)) {
                 return null;
             }
-            return slot.state() == Slot.State.VALID ? advance(slot) : slot;
+            return slot.state() == Slot.State.VALID ? advance(slot, time) : slot;
         } catch (QuorateException notNow) {
             log.info(
                     "replication slot is tended later slot={} reason=\"{}\"",
@@ -108,17 +121,16 @@ public final class SlotKeeper implements Graveyard {
     }
 
     /// Only changes count against a slot: where nothing is logged it moves on without its consumer.
-    private Slot advance(Slot slot) {
-        long now = changes.readable();
+    private Slot advance(Slot slot, SlotTime time) {
         long emptyUntil =
-                changes.reader(slot.database(), slot.restart(), slot::restart).emptyUntil(now);
+                changes.reader(slot.database(), slot.restart(), slot::restart)
+                        .emptyUntil(time.now());
         Slot advanced =
                 slots.update(
                         slot,
                         stored -> {
                             Slot next = stored.withEmptyUntil(emptyUntil);
-                            return Lsn.millisOf(now) - Lsn.millisOf(next.restart())
-                                            > next.keepMillis()
+                            return time.ageMillis(next) > next.keepMillis()
                                     ? next.in(Slot.State.LOST)
                                     : next;
                         });

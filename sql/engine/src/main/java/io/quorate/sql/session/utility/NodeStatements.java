@@ -109,7 +109,10 @@ final class NodeStatements {
                     diagnosis.disconnectedPeers(node.id()).stream()
                             .map(peer -> String.valueOf(peer.value()))
                             .toList();
-            List<String> problems = diagnosis.problems(node.id(), host);
+            List<String> problems = new ArrayList<>(diagnosis.problems(node.id(), host));
+            if (offsets != null) {
+                problems.addAll(offsets.problems());
+            }
             rows.add(
                     new @Nullable Object[] {
                         (long) node.id().value(),

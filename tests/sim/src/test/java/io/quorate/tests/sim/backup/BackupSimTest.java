@@ -222,18 +222,14 @@ class BackupSimTest {
     }
 
     @Test
-    void aRestoreIsRefusedWhereItWouldMeetDataOrAnEarlierClock() {
+    void aRestoreIsRefusedWhereItWouldMeetData() {
         with(
                 1,
                 source -> {
                     source.sql(FILL);
                     source.backup(directory, false, HOUR);
                 });
-        with(
-                0,
-                target ->
-                        assertThatThrownBy(() -> target.restore(directory, null))
-                                .hasMessageContaining("is before the time to restore"));
+
         with(
                 2,
                 target -> {
@@ -359,11 +355,11 @@ class BackupSimTest {
                 });
     }
 
-    private interface Script {
+    interface Script {
         void run(BackupCluster cluster) throws IOException;
     }
 
-    private static void with(int day, Script script) {
+    static void with(int day, Script script) {
         try (BackupCluster cluster = new BackupCluster(day, day)) {
             cluster.client(() -> {
                 try {
