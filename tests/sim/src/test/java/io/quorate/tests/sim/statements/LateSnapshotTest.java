@@ -85,7 +85,9 @@ class LateSnapshotTest {
             })
     void aSerializableSchemaChangeValidatesItsReadsToo(String script) {
         a.run("BEGIN ISOLATION LEVEL SERIALIZABLE; " + script);
-        c.run("TRUNCATE item");
+        assertThat(c.query("BEGIN; SET LOCAL lock_timeout = 100; TRUNCATE item"))
+                .isEqualTo("ERROR 55P03");
+        c.run("ROLLBACK; REINDEX TABLE item");
         assertThat(a.query("COMMIT")).isEqualTo("ERROR 40001");
     }
 
@@ -97,7 +99,7 @@ class LateSnapshotTest {
         c.run("COMMENT ON TABLE item IS 'for sale'; CREATE TABLE other ()");
         a.run(write);
 
-        c.run("BEGIN; TRUNCATE item");
+        c.run("BEGIN; REINDEX TABLE item");
         a.run(read + "; " + write);
         a.run(read);
         b.run(read);
@@ -115,7 +117,7 @@ class LateSnapshotTest {
                         form.formatted(
                                 "UPDATE total SET amount = (SELECT sum(price) FROM item"
                                         + " WHERE cart = 5) WHERE id = 1"));
-        c.run("DROP INDEX by_cart");
+        c.run("DROP INDEX CONCURRENTLY by_cart");
         c.run("BEGIN; UPDATE item SET price = 100 WHERE id = 5");
         c.run("INSERT INTO item VALUES (1000, 5, 1); COMMIT");
         b.run("COMMIT");
