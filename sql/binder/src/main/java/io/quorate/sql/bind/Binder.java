@@ -126,6 +126,12 @@ public final class Binder {
                 VariableAssignments.bind(binding, variable, part, value), binding.privileges());
     }
 
+    /// Binds the query that checks `$1` against a domain, but not against the domains of its parts.
+    public Bound bindDomainCheck(long domain, BindContext context, ParameterTypes parameters) {
+        Binding binding = new Binding(functions, context, parameters, OpenLiterals.none());
+        return new Bound(VariableAssignments.domainCheck(binding, domain), binding.privileges());
+    }
+
     /// @param parameters is asked again if binding begins again
     public Bound bindWithPrivileges(
             Statement statement,

@@ -121,6 +121,9 @@ public interface BodyRunner extends AutoCloseable {
     /// Throws unless a value meets the constraints of the type's domain, and of the domains of its fields and elements.
     void checkDomain(@Nullable Object value, BodyType type);
 
+    /// As [#checkDomain], but leaves out the fields and elements, which a variable may still lack.
+    void checkOwnDomain(@Nullable Object value, BodyType type);
+
     /// The user's cast for an assignment between these types; null if there is none.
     @Nullable CastDescriptor assignmentCast(SqlType source, SqlType target);
 

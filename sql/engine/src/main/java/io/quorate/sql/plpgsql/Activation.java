@@ -249,6 +249,7 @@ final class Activation implements Variables, AutoCloseable {
                                 ? old
                                 : Conversion.record(fields, new Object[fields.size()]));
         row.set(index, Conversion.field(fields.get(index), value, source.type(), runner));
+        runner.checkOwnDomain(row, typeOf(slot));
         store(slot.index(), row);
     }
 
@@ -298,12 +299,16 @@ final class Activation implements Variables, AutoCloseable {
         if (targets.size() == 1 && isRow(targets.getFirst())) {
             BodyType type = typeOf(first);
             if (!isRecord(type)) {
-                // The NULLs of a missing row are not checked against domains.
-                store(
-                        first.index(),
-                        row == null
-                                ? Conversion.record(type.fields(), new Object[type.fields().size()])
-                                : Conversion.row(type, columns, given, runner));
+                if (row == null) {
+                    // The NULLs of a missing row are not checked against domains.
+                    store(
+                            first.index(),
+                            Conversion.record(type.fields(), new Object[type.fields().size()]));
+                    return;
+                }
+                Object value = Conversion.row(type, columns, given, runner);
+                runner.checkOwnDomain(value, type);
+                store(first.index(), value);
                 return;
             }
             if (shape(first).fields() != columns) {

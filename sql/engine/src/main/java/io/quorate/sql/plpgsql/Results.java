@@ -59,7 +59,8 @@ final class Results {
     /// A row of RETURN QUERY, whose columns have passed [#requireStructure].
     void takeRow(List<OutputColumn> columns, @Nullable Object[] given) {
         @Nullable Object[] row = fitted(columns, given);
-        if (type.domain() != 0) {
+        // As in PostgreSQL, the rows of a set are not checked against a domain over their type.
+        if (type.domain() != 0 && !isRow()) {
             activation.runner().checkDomain(row[0], type);
         }
         checkFields(columns, row);
@@ -132,10 +133,15 @@ final class Results {
                 isTrigger
                         ? "during function exit"
                         : "while casting return value to function's return type");
-        return converted(
-                isTrigger
-                        ? "returned row structure does not match the structure of the triggering table"
-                        : "returned record type does not match expected record type");
+        Object result =
+                converted(
+                        isTrigger
+                                ? "returned row structure does not match the structure of the triggering table"
+                                : "returned record type does not match expected record type");
+        if (isRow()) {
+            activation.runner().checkOwnDomain(result, type);
+        }
+        return result;
     }
 
     private @Nullable Object converted(String mismatch) {

@@ -75,6 +75,20 @@ public final class VariableAssignments {
                 false);
     }
 
+    /// The query that checks `$1`, a variable's new value, against the variable's own domain.
+    public static BoundQuery domainCheck(Binding binding, long domain) {
+        Expr value =
+                new ExpressionBinder(binding, Scope.empty(new Closure(), List.of()), Place.UPDATE)
+                        .bind(new Expression.Parameter(1, 0));
+        return new BoundQuery(
+                new Rel.Project(
+                        Rel.Values.ONE_ROW,
+                        List.of(new Domains(binding).checkedAlong(value, domain, List.of()))),
+                List.of(OutputColumn.computed("value", value.type())),
+                binding.parameters().finished(),
+                false);
+    }
+
     /// The fields and array elements that the accessors lead through, outermost first. It ends early at a `jsonb` or
     /// `hstore` value, whose part has no domain.
     private static List<DeclaredDomains.Part> pathOf(

@@ -125,7 +125,8 @@ final class Body implements BodyRunner {
     private long callsVersion;
     private @Nullable InternalTransaction callsTransaction;
 
-    private record DomainKey(String schema, String name, SqlType base) {}
+    /// @param onlyDomain 0 if the fields and elements are checked too
+    private record DomainKey(String schema, String name, SqlType base, long onlyDomain) {}
 
     private record CastKey(SqlType source, TypeName target) {}
 
@@ -309,6 +310,17 @@ final class Body implements BodyRunner {
 
     @Override
     public void checkDomain(@Nullable Object value, BodyType type) {
+        check(value, type, 0);
+    }
+
+    @Override
+    public void checkOwnDomain(@Nullable Object value, BodyType type) {
+        if (type.domain() != 0) {
+            check(value, type, type.domain());
+        }
+    }
+
+    private void check(@Nullable Object value, BodyType type, long onlyDomain) {
         Schema schema = session.schema();
         if (type.domain() == 0 && DeclaredDomains.ofParts(type.type(), 0, schema).isEmpty()) {
             return;
@@ -322,7 +334,7 @@ final class Body implements BodyRunner {
         }
         BodyPlan check =
                 cached(
-                        new DomainKey(domain.schema(), domain.name(), type.type()),
+                        new DomainKey(domain.schema(), domain.name(), type.type(), onlyDomain),
                         BodyPlan.class,
                         0,
                         () ->
@@ -330,7 +342,11 @@ final class Body implements BodyRunner {
                                         "SQL expression",
                                         "$1",
                                         BodyTypes.domainCheck(domain, ofWhole == null),
-                                        null));
+                                        onlyDomain == 0
+                                                ? null
+                                                : (binder, context, parameters, _) ->
+                                                        binder.bindDomainCheck(
+                                                                onlyDomain, context, parameters)));
         evaluate(check, Variables.numbered(List.of(type.type()), new Object[] {value}));
     }
 

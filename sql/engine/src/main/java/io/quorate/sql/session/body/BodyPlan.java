@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.catalog.Schema;
@@ -36,22 +37,41 @@ final class BodyPlan implements BodyStatement, BodyExpression {
     private final String kind;
     private final String text;
     private final Statement tree;
-    private final @Nullable Part part;
+    private final @Nullable CustomBinding custom;
     private boolean rereadsLiterals;
     private @Nullable BodyPlan ofCursor;
     private @Nullable StoredQuery stored;
     private @Nullable Bound bound;
     private @Nullable BodyType lastType;
 
+    /// Binds what SQL has no syntax for, in place of the tree.
+    interface CustomBinding {
+        Binder.Bound bind(
+                Binder binder,
+                BindContext context,
+                ParameterTypes parameters,
+                OpenLiterals literals);
+    }
+
     /// Of an assignment to an element or a field.
-    record Part(Expression variable, DataStatement.Target target, Expression value) {}
+    record Part(Expression variable, DataStatement.Target target, Expression value)
+            implements CustomBinding {
+        @Override
+        public Binder.Bound bind(
+                Binder binder,
+                BindContext context,
+                ParameterTypes parameters,
+                OpenLiterals literals) {
+            return binder.bindAssignment(variable, target, value, context, parameters, literals);
+        }
+    }
 
     /// @param kind as CONTEXT calls it
-    BodyPlan(String kind, String text, Statement tree, @Nullable Part part) {
+    BodyPlan(String kind, String text, Statement tree, @Nullable CustomBinding custom) {
         this.kind = kind;
         this.text = text;
         this.tree = tree;
-        this.part = part;
+        this.custom = custom;
     }
 
     @Override
@@ -138,13 +158,11 @@ final class BodyPlan implements BodyStatement, BodyExpression {
                         (binder, context) ->
                                 stored != null
                                         ? binder.bindBody(stored, tree, context, parameters.get())
-                                        : part == null
+                                        : custom == null
                                                 ? binder.bindWithPrivileges(
                                                         tree, context, parameters, literals)
-                                                : binder.bindAssignment(
-                                                        part.variable(),
-                                                        part.target(),
-                                                        part.value(),
+                                                : custom.bind(
+                                                        binder,
                                                         context,
                                                         parameters.get(),
                                                         literals));
