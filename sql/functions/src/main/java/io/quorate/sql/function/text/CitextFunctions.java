@@ -11,9 +11,9 @@ import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.StringTypes;
+import io.quorate.sql.type.collation.CaseMapping;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +68,7 @@ public final class CitextFunctions {
                             a[0], StringTypes.foldCase(textAt(a, 1)), a[2]
                         };
                         arguments[0] = translate.call(c, arguments);
-                        arguments[1] = textAt(a, 1).toUpperCase(Locale.ROOT);
+                        arguments[1] = CaseMapping.upper(textAt(a, 1));
                         return translate.call(c, arguments);
                     };
                 });

@@ -14,9 +14,10 @@ import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
+import io.quorate.sql.type.collation.CaseMapping;
+import io.quorate.sql.type.collation.Normalization;
 import io.quorate.sql.type.encoding.TypeText;
 import java.text.Normalizer;
-import java.util.Locale;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +29,8 @@ public final class TextFunctions {
         lengths(registry);
         concatenation(registry);
         parts(registry);
-        unary(registry, "lower", text -> text.toLowerCase(Locale.ROOT));
-        unary(registry, "upper", text -> text.toUpperCase(Locale.ROOT));
+        unary(registry, "lower", CaseMapping::lower);
+        unary(registry, "upper", CaseMapping::upper);
         unary(registry, "initcap", TextFunctions::capitalise);
         unary(registry, "text_reverse", text -> new StringBuilder(text).reverse().toString());
         registry.function(
@@ -44,10 +45,10 @@ public final class TextFunctions {
         registry.function("text_starts_with", (c, a) -> textAt(a, 0).startsWith(textAt(a, 1)));
         registry.function(
                 "unicode_normalize_func",
-                (c, a) -> Normalizer.normalize(textAt(a, 0), normalForm(a)));
+                (c, a) -> Normalization.normalize(textAt(a, 0), normalForm(a)));
         registry.function(
                 "unicode_is_normalized",
-                (c, a) -> Normalizer.isNormalized(textAt(a, 0), normalForm(a)));
+                (c, a) -> Normalization.isNormalized(textAt(a, 0), normalForm(a)));
     }
 
     /// NFC where none is given.
@@ -55,7 +56,7 @@ public final class TextFunctions {
         if (a.length == 1) {
             return Normalizer.Form.NFC;
         }
-        return switch (textAt(a, 1).toUpperCase(Locale.ROOT)) {
+        return switch (CaseMapping.upper(textAt(a, 1))) {
             case "NFC" -> Normalizer.Form.NFC;
             case "NFD" -> Normalizer.Form.NFD;
             case "NFKC" -> Normalizer.Form.NFKC;
