@@ -30,6 +30,7 @@ class PartialRestoreTest {
             CREATE INDEX ON page (folded(body))
             INSERT INTO page VALUES ('page', 'own', 'cats', '{page_pkey,NULL,pg_class,s.q}', '(about[],s,ann)')
             ALTER TABLE page ADD added regproc DEFAULT 'folded'
+            CREATE VIEW constants AS SELECT '{folded,now}'::regproc[]::text || '(about,s,)'::about::text AS names
             CREATE TABLE link (rel regclass REFERENCES page)
             INSERT INTO link VALUES ('page')
             CREATE TABLE parted (rel regclass) PARTITION BY LIST (rel)
@@ -68,6 +69,8 @@ class PartialRestoreTest {
                         "CREATE TEMP TABLE step AS SELECT 9 AS n; CREATE DATABASE made TEMPLATE copy");
                 assertNamesAreKept(source, "copy");
                 assertNamesAreKept(source, "made");
+                assertThat(source.sql(0, "made", "TABLE constants"))
+                        .containsExactly("{folded,now}(about,s,)");
                 assertThat(source.sql(0, "made", "ADMIN CHECK TABLE link; SELECT n FROM s.hidden"))
                         .containsExactly("1");
                 assertThat(
