@@ -97,6 +97,8 @@ public enum ClusterFeature {
     EXPECTED_VOTES(5, "a list of the groups that count on a node"),
     ROWS_CHANGED_WITH_SCHEMA(5, "a record of rows that changed with their table's definition"),
     ORACLE_ADVANCE(5, "a restore to a time that is ahead of the cluster's"),
+    GLIBC_LOCALES(5, "a locale with the C library's order of punctuation"),
+    JSON_PATH_CLASSES(5, "a JSON path with the character classes of a locale"),
     ;
 
     private final int since;

@@ -45,6 +45,10 @@ public final class ExprVersions {
         }
         required.add(BuiltIn.FUNCTION, callee.oid(), callee.name());
         required.addIf(UnicodePatterns.isVariant(callee.oid()), ClusterFeature.UNICODE_CLASSES);
+        required.addIf(
+                UnicodePatterns.isVariant(callee.oid())
+                        && UnicodePatterns.appliesPath(callee.name()),
+                ClusterFeature.JSON_PATH_CLASSES);
         callee.argumentTypes().forEach(required::add);
     }
 }

@@ -162,7 +162,7 @@ public final class Exprs {
     }
 
     /// The functions and operators that the expression itself calls.
-    static List<Callee> callees(Expr expr) {
+    public static List<Callee> callees(Expr expr) {
         return switch (expr) {
             case Call call -> List.of(call.callee());
             case Expr.IsDistinct distinct -> List.of(distinct.equality());

@@ -10,13 +10,15 @@ import io.quorate.sql.type.collation.LibcLocales;
 ///
 /// @param isIcu false for the provider `libc`
 /// @param locale empty for the default collation
+/// @param followsGlibc see [IcuLocale.Kind#GLIBC]
 public record CollationDescriptor(
         long oid,
         String schema,
         String name,
         boolean isIcu,
         String locale,
-        @Added(1) boolean isNondeterministic)
+        @Added(1) boolean isNondeterministic,
+        @Added(2) boolean followsGlibc)
         implements CatalogObject.InSchema {
     private static final long USER_OIDS = 16_384;
 
@@ -24,7 +26,20 @@ public record CollationDescriptor(
     private static final long LISTED_OIDS = 12_000;
 
     public CollationDescriptor(long oid, String schema, String name, boolean isIcu, String locale) {
-        this(oid, schema, name, isIcu, locale, false);
+        this(oid, schema, name, isIcu, locale, false, false);
+    }
+
+    /// Returns it with the GNU C library's order and classes, if that has its locale.
+    public CollationDescriptor followingGlibc() {
+        IcuLocale order = isIcu ? null : LibcLocales.of(locale, true);
+        return new CollationDescriptor(
+                oid,
+                schema,
+                name,
+                isIcu,
+                locale,
+                isNondeterministic,
+                order != null && order.followsGlibc());
     }
 
     public Collation collation() {
@@ -35,7 +50,7 @@ public record CollationDescriptor(
                                 isNondeterministic
                                         ? IcuLocale.Kind.NONDETERMINISTIC
                                         : IcuLocale.Kind.DETERMINISTIC)
-                        : LibcLocales.of(locale);
+                        : LibcLocales.of(locale, followsGlibc);
         return new Collation(
                 order != null && isPredefined() && oid >= LISTED_OIDS ? 0 : oid, order);
     }
@@ -50,12 +65,13 @@ public record CollationDescriptor(
 
     @Override
     public CollationDescriptor withName(String newSchema, String newName) {
-        return new CollationDescriptor(oid, newSchema, newName, isIcu, locale, isNondeterministic);
+        return new CollationDescriptor(
+                oid, newSchema, newName, isIcu, locale, isNondeterministic, followsGlibc);
     }
 
     @Override
     public CollationDescriptor renumbered(IdMap ids) {
         return new CollationDescriptor(
-                ids.id(oid), schema, name, isIcu, locale, isNondeterministic);
+                ids.id(oid), schema, name, isIcu, locale, isNondeterministic, followsGlibc);
     }
 }

@@ -21,11 +21,11 @@ class ObjectFormatTest {
         "ROLE, 3452225386",
         "SCHEMA, 4082985100",
         "TYPE, 1215094862",
-        "TABLE, 1780459026",
+        "TABLE, 2033301221",
         "SEQUENCE, 3741695771",
         "VIEW, 799788100",
         "ROUTINE, 2374493605",
-        "COLLATION, 1498166203"
+        "COLLATION, 3123922983"
     })
     void storedBytesStayAsRecorded(CatalogKind kind, long recorded) {
         assertThat(checksumOf(kind)).isEqualTo(recorded);

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.function.resolve.Operators;
+import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
@@ -169,7 +170,8 @@ final class BuiltInVersionsTest {
         Operators operators = Functions.builtin().operators();
         int original = operators.resolve("~", SqlType.TEXT, SqlType.TEXT).operator().oid();
         Expr text = new Expr.ColumnRef(0, SqlType.TEXT);
-        for (int oid : List.of(original, UnicodePatterns.variantOid(original))) {
+        for (int oid :
+                List.of(original, UnicodePatterns.variantOid(original, CharClasses.UNICODE))) {
             Callee callee =
                     Callee.of(
                             Objects.requireNonNull(

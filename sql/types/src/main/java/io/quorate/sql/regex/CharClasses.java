@@ -11,7 +11,9 @@ public enum CharClasses {
     /// Only the classes of letters reach beyond ASCII.
     DEFAULT,
     /// Under an ICU collation, the classes follow Unicode's general categories.
-    UNICODE;
+    UNICODE,
+    /// As in the GNU C library, digits are ASCII, and whatever is visible but no letter or digit is punctuation.
+    GLIBC;
 
     /// Computed on first use.
     private static final class Unicode {
@@ -45,6 +47,40 @@ public enum CharClasses {
         }
     }
 
+    /// Computed on first use.
+    private static final class Glibc {
+        static final Map<String, CharSet> BY_NAME = all();
+
+        private static Map<String, CharSet> all() {
+            CharSet alnum = CharSet.where(c -> Character.isAlphabetic(c) || Character.isDigit(c));
+            CharSet noBreak =
+                    CharSet.union(
+                            List.of(CharSet.of(0xa0), CharSet.of(0x2007), CharSet.of(0x202f)));
+            CharSet space =
+                    CharSet.union(List.of(Unicode.categories("Z"), CharSet.SPACE)).without(noBreak);
+            CharSet print = Unicode.categories("Cc", "Cs", "Cn", "Zl", "Zp").complement();
+            return Map.of(
+                    "alpha",
+                    alnum.without(CharSet.DIGIT),
+                    "alnum",
+                    alnum,
+                    "upper",
+                    CharSet.where(c -> Character.isUpperCase(c) || Character.toLowerCase(c) != c),
+                    "lower",
+                    CharSet.where(c -> Character.isLowerCase(c) || Character.toUpperCase(c) != c),
+                    "punct",
+                    print.without(space).without(alnum),
+                    "print",
+                    print,
+                    "graph",
+                    print.without(space),
+                    "word",
+                    CharSet.union(List.of(alnum, CharSet.WORD)),
+                    "space",
+                    space);
+        }
+    }
+
     /// False only if the pattern means the same under all classes.
     public static boolean mayAffect(String pattern) {
         for (int at = pattern.indexOf('\\');
@@ -60,7 +96,13 @@ public enum CharClasses {
     /// The class `[:name:]`; null if there is none.
     @Nullable CharSet named(String name, boolean ignoresCase) {
         boolean isAnyLetter = ignoresCase && (name.equals("upper") || name.equals("lower"));
-        CharSet set = this == UNICODE ? Unicode.BY_NAME.get(isAnyLetter ? "alpha" : name) : null;
+        Map<String, CharSet> own =
+                switch (this) {
+                    case DEFAULT -> Map.of();
+                    case UNICODE -> Unicode.BY_NAME;
+                    case GLIBC -> Glibc.BY_NAME;
+                };
+        CharSet set = own.get(isAnyLetter ? "alpha" : name);
         return set != null ? set : CharSet.named(name, ignoresCase);
     }
 

@@ -36,13 +36,6 @@ final class CharSet {
         static final CharSet ALNUM = union(List.of(ALPHA, DIGIT));
         static final CharSet UPPER = where(Character::isUpperCase);
         static final CharSet LOWER = where(Character::isLowerCase);
-
-        private static CharSet where(IntPredicate test) {
-            return new CharSet(
-                    IntStream.rangeClosed(1, LETTERS_END)
-                            .filter(c -> test.test(c) != test.test(c - 1))
-                            .toArray());
-        }
     }
 
     /// The code points that have another case. Computed on first use.
@@ -55,6 +48,14 @@ final class CharSet {
 
     private CharSet(int[] bounds) {
         this.bounds = bounds;
+    }
+
+    /// The letters and digits that pass a test.
+    static CharSet where(IntPredicate test) {
+        return new CharSet(
+                IntStream.rangeClosed(1, LETTERS_END)
+                        .filter(c -> test.test(c) != test.test(c - 1))
+                        .toArray());
     }
 
     static CharSet of(int c) {
@@ -148,6 +149,10 @@ final class CharSet {
             from = i < bounds.length ? bounds[i + 1] : END;
         }
         return new CharSet(result.toArray());
+    }
+
+    CharSet without(CharSet other) {
+        return union(List.of(complement(), other)).complement();
     }
 
     boolean contains(int c) {

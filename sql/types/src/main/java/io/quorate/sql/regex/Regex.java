@@ -2,6 +2,7 @@ package io.quorate.sql.regex;
 
 import io.quorate.sql.regex.Dfa.Mode;
 import java.lang.ref.WeakReference;
+import org.jspecify.annotations.Nullable;
 
 /// A regular expression in PostgreSQL's dialect. For many threads.
 public final class Regex {
@@ -12,6 +13,9 @@ public final class Regex {
 
     /// Weak, because cached plans and `jsonpath` values hold patterns and do not count their automata.
     private volatile WeakReference<Automata> compiled = new WeakReference<>(null);
+
+    /// The last result of [#with].
+    private volatile @Nullable Regex variant;
 
     private Regex(String pattern, String flags, CharClasses classes, boolean hasJavaEscapes) {
         this.classes = classes;
@@ -35,6 +39,16 @@ public final class Regex {
     /// valid. Errors wait for [#checked] or the first search.
     public static Regex ofJsonPath(String pattern, String flags) {
         return new Regex(pattern, flags, CharClasses.DEFAULT, true);
+    }
+
+    /// Returns the same pattern with other character classes.
+    public Regex with(CharClasses wanted) {
+        Regex known = wanted == classes ? this : variant;
+        if (known == null || known.classes != wanted) {
+            known = new Regex(pattern, flags, wanted, hasJavaEscapes);
+            variant = known;
+        }
+        return known;
     }
 
     /// Itself, or the errors of [#compile].

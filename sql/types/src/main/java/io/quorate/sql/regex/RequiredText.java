@@ -4,6 +4,7 @@ import io.quorate.common.env.Cancellation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 
 /// Text that every match of a pattern contains, after its characters are normalized. An index can narrow a search by it.
 public final class RequiredText {
@@ -30,14 +31,16 @@ public final class RequiredText {
     ///
     /// @param normalize also gives the character that stands for the start or end of a line or of the text, as that of a newline
     public static RequiredText of(String pattern, String flags, IntUnaryOperator normalize) {
-        Term plain = parse(pattern, flags, CharClasses.DEFAULT);
         // The result must hold under any collation. Only brackets can narrow a class down to one
         // character.
         boolean isAmbiguous = pattern.contains("[^") && CharClasses.mayAffect(pattern);
         return new RequiredText(
                 isAmbiguous
-                        ? Term.choice(List.of(plain, parse(pattern, flags, CharClasses.UNICODE)))
-                        : plain,
+                        ? Term.choice(
+                                Stream.of(CharClasses.values())
+                                        .map(each -> parse(pattern, flags, each))
+                                        .toList())
+                        : parse(pattern, flags, CharClasses.DEFAULT),
                 normalize,
                 0);
     }

@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
@@ -98,11 +99,10 @@ public final class TableExpressions {
             if (column.isGenerated() && sql != null && wanted.test(column)) {
                 Expression expression = Parser.parseExpression(sql);
                 Expr value = generated(expression, column, table);
-                if (column.isHidden()
-                        && table.secondary().stream()
-                                .anyMatch(index ->
-                                        index.isAbout(column.id()) && !index.hasUnicodeClasses())) {
-                    value = PatternClasses.ascii(value, binding.functions());
+                for (IndexDescriptor index : table.secondary()) {
+                    if (column.isHidden() && index.isAbout(column.id())) {
+                        value = PatternClasses.asBuilt(index, value, binding.functions());
+                    }
                 }
                 generated.add(new Assignment(i, new Domains(binding).checked(value, column)));
             }

@@ -1,7 +1,6 @@
 package io.quorate.sql.bind.resolve;
 
 import io.quorate.sql.algebra.AggregateCall;
-import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
@@ -13,15 +12,12 @@ import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.ResolvedAggregate;
-import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.collation.CollationFunction;
-import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
-import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Derivation;
 import io.quorate.sql.type.collation.ValueLocales;
@@ -120,7 +116,7 @@ public final class CollationBinder {
         };
     }
 
-    /// Replaces a regular-expression call by its [variant][UnicodePatterns] under an ICU collation.
+    /// Replaces a regular-expression call by its [variant][PatternClasses] under a locale.
     private Expr withUnicodeClasses(Expression written, Expr bound) {
         boolean isCall =
                 switch (written) {
@@ -144,46 +140,12 @@ public final class CollationBinder {
                                 .collation()
                                 .and(binding.declaredType(any.query()).collation())
                         : derivations.input(written);
-        if (!input.isDetermined() || derivations.localeOf(input.collation()) == null) {
-            return bound;
-        }
-        return switch (bound) {
-            case Expr.Call call when mayUseClasses(call) ->
-                    new Expr.Call(unicodeVariant(call.callee()), call.children(), call.type());
-            case Expr.QuantifiedArray any ->
-                    new Expr.QuantifiedArray(
-                            unicodeVariant(any.operator()), any.all(), any.left(), any.array());
-            case Expr.Subquery any ->
-                    new Expr.Subquery(
-                            any.kind(),
-                            any.query(),
-                            any.comparisons().stream().map(this::unicodeVariant).toList(),
-                            any.left(),
-                            any.arguments(),
-                            any.type(),
-                            any.initPlan());
-            default -> bound;
-        };
-    }
-
-    /// A constant pattern without classes keeps the original call, which nodes of every release can run.
-    private static boolean mayUseClasses(Expr.Call call) {
-        List<Expr> arguments = call.children();
-        boolean hasOwnEscape = call.callee().name().equals("substring") && arguments.size() == 3;
-        return arguments.size() > 1
-                && (hasOwnEscape
-                        || !(arguments.get(1) instanceof Expr.Constant(String pattern, _))
-                        || CharClasses.mayAffect(pattern));
-    }
-
-    /// The callee itself if it has no variant.
-    private Callee unicodeVariant(Callee callee) {
         Functions functions = binding.functions();
-        if (!(functions.byOid(callee.oid()) instanceof SqlFunction function)
-                || !UnicodePatterns.hasVariant(function)) {
-            return callee;
-        }
-        return PatternClasses.rebound(callee, UnicodePatterns::variantOid, functions);
+        Expr result = PatternClasses.OF_PATHS.under(derivations.localeOf(null), bound, functions);
+        return input.isDetermined()
+                ? PatternClasses.OF_TEXT.under(
+                        derivations.localeOf(input.collation()), result, functions)
+                : result;
     }
 
     /// A cast to `record` keeps the collations of the fields.

@@ -3,69 +3,141 @@ package io.quorate.sql.bind.resolve;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.function.ResolvedOperator;
+import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.json.path.JsonPath;
+import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.IcuLocale;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.IntUnaryOperator;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
-/// Switches regular-expression calls between ASCII classes and [UnicodePatterns].
-public final class PatternClasses {
-    private PatternClasses() {}
+/// Switches the calls that match regular expressions between ASCII classes and [those of a locale][UnicodePatterns].
+public enum PatternClasses {
+    /// Calls on text, which follow its collation.
+    OF_TEXT,
+    /// Calls of JSON paths, in which `like_regex` follows the database's locale.
+    OF_PATHS;
 
-    public static boolean usesUnicode(Expr expr) {
-        return Exprs.any(
-                expr,
-                each ->
-                        switch (each) {
-                            case Expr.Call call -> UnicodePatterns.isVariant(call.callee().oid());
-                            case Expr.QuantifiedArray any ->
-                                    UnicodePatterns.isVariant(any.operator().oid());
-                            default -> false;
-                        });
+    /// Gives an expression of an index the classes with which its entries were computed.
+    public static Expr asBuilt(IndexDescriptor index, Expr expr, Functions functions) {
+        Expr result = index.hasUnicodeClasses() ? expr : OF_TEXT.ascii(expr, functions);
+        return index.hasPathClasses() ? result : OF_PATHS.ascii(result, functions);
     }
 
-    /// An index expression as it was computed before cluster version 4.
-    public static Expr ascii(Expr expr, Functions functions) {
+    /// Whether such a call in the expression has the classes of a locale.
+    public boolean occurIn(Expr expr) {
+        return Exprs.any(expr, each -> Exprs.callees(each).stream().anyMatch(this::isVariant));
+    }
+
+    /// Gives ASCII classes to all such calls, as the indexes of older releases have them.
+    public Expr ascii(Expr expr, Functions functions) {
         return Exprs.rewrite(
                 expr,
                 each ->
-                        switch (each) {
-                            case Expr.Call call
-                                    when UnicodePatterns.isVariant(call.callee().oid()) ->
-                                    new Expr.Call(
-                                            rebound(
-                                                    call.callee(),
-                                                    UnicodePatterns::originalOid,
-                                                    functions),
-                                            call.children(),
-                                            call.type());
-                            case Expr.QuantifiedArray any
-                                    when UnicodePatterns.isVariant(any.operator().oid()) ->
-                                    new Expr.QuantifiedArray(
-                                            rebound(
-                                                    any.operator(),
-                                                    UnicodePatterns::originalOid,
-                                                    functions),
-                                            any.all(),
-                                            any.left(),
-                                            any.array());
-                            default -> each;
-                        });
+                        withCallees(
+                                each,
+                                callee ->
+                                        isVariant(callee)
+                                                ? rebound(callee, CharClasses.DEFAULT, functions)
+                                                : callee));
     }
 
-    /// The function or operator with the mapped oid, for the same types.
-    static Callee rebound(Callee callee, IntUnaryOperator mapping, Functions functions) {
+    /// Gives the classes of a locale to the root of the expression, if that is such a call.
+    Expr under(@Nullable IcuLocale locale, Expr expr, Functions functions) {
+        if (locale == null) {
+            return expr;
+        }
+        return withCallees(
+                expr,
+                callee ->
+                        hasVariant(callee, functions) && mayUseClasses(expr)
+                                ? rebound(callee, UnicodePatterns.classesOf(locale), functions)
+                                : callee);
+    }
+
+    private boolean isVariant(Callee callee) {
+        return UnicodePatterns.isVariant(callee.oid())
+                && UnicodePatterns.appliesPath(callee.name()) == (this == OF_PATHS);
+    }
+
+    private boolean hasVariant(Callee callee, Functions functions) {
+        return callee.argumentTypes().size() > 1
+                && functions.byOid(callee.oid()) instanceof SqlFunction function
+                && (this == OF_PATHS
+                        ? UnicodePatterns.appliesPath(function.name())
+                        : UnicodePatterns.hasVariant(function));
+    }
+
+    /// A constant pattern without classes keeps the original call, which nodes of every release can run.
+    private static boolean mayUseClasses(Expr expr) {
+        if (!(expr instanceof Expr.Call call)) {
+            return true;
+        }
+        boolean hasOwnEscape =
+                call.callee().name().equals("substring") && call.children().size() == 3;
+        return switch (call.children().get(1)) {
+            case Expr.Constant(String pattern, _) -> hasOwnEscape || CharClasses.mayAffect(pattern);
+            case Expr.Constant(JsonPath path, _) -> path.usesClasses();
+            default -> true;
+        };
+    }
+
+    /// Maps the callees of the expression's root. Returns the same object if none changes.
+    private static Expr withCallees(Expr expr, UnaryOperator<Callee> mapping) {
+        List<Callee> callees = Exprs.callees(expr);
+        List<Callee> mapped = callees.stream().map(mapping).toList();
+        if (mapped.equals(callees)) {
+            return expr;
+        }
+        return switch (expr) {
+            case Expr.Call call -> new Expr.Call(mapped.getFirst(), call.children(), call.type());
+            case Expr.QuantifiedArray any ->
+                    new Expr.QuantifiedArray(mapped.getFirst(), any.all(), any.left(), any.array());
+            case Expr.Subquery any ->
+                    new Expr.Subquery(
+                            any.kind(),
+                            any.query(),
+                            mapped,
+                            any.left(),
+                            any.arguments(),
+                            any.type(),
+                            any.initPlan());
+            default -> expr;
+        };
+    }
+
+    /// The function or operator with these classes, for the same types.
+    private static Callee rebound(Callee callee, CharClasses classes, Functions functions) {
         SqlOperator operator = callee.operator();
-        int oid = mapping.applyAsInt(operator == null ? callee.oid() : operator.oid());
         List<SqlType> types = callee.argumentTypes();
-        return operator == null
-                ? Callee.of(
-                        Objects.requireNonNull(functions.bound(oid, types, callee.resultType())))
+        ResolvedOperator builtIn =
+                operator == null
+                        ? null
+                        : functions
+                                .operators()
+                                .bound(
+                                        variantOid(operator.oid(), classes),
+                                        types,
+                                        callee.resultType());
+        // A user's operator has no variant, but its function has.
+        return builtIn != null
+                ? Callee.of(builtIn)
                 : Callee.of(
                         Objects.requireNonNull(
-                                functions.operators().bound(oid, types, callee.resultType())));
+                                functions.bound(
+                                        variantOid(callee.oid(), classes),
+                                        types,
+                                        callee.resultType())));
+    }
+
+    private static int variantOid(int oid, CharClasses classes) {
+        return UnicodePatterns.variantOid(UnicodePatterns.originalOid(oid), classes);
     }
 }

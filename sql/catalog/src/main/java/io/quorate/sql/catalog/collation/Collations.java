@@ -123,7 +123,12 @@ public final class Collations {
 
     /// In order of oid.
     public static List<CollationDescriptor> all(Schema schema) {
-        return Stream.of(BY_CODE_POINT, OF_NEWER_POSTGRES, Icu.ALL, Libc.ALL, schema.collations())
+        return Stream.of(
+                        BY_CODE_POINT,
+                        OF_NEWER_POSTGRES,
+                        Icu.ALL,
+                        Libc.ALL.stream().map(each -> inDatabase(each, schema)).toList(),
+                        schema.collations())
                 .flatMap(Collection::stream)
                 .sorted(Comparator.comparingLong(CollationDescriptor::oid))
                 .toList();
@@ -142,17 +147,26 @@ public final class Collations {
         CollationDescriptor found =
                 predefined != null ? predefined : schema.findCollation(namespace, name, searchPath);
         return found == null && (namespace == null || namespace.equals(Schema.PG_CATALOG))
-                ? extended(name)
+                ? extended(name, schema)
                 : found;
     }
 
-    private static @Nullable CollationDescriptor extended(String name) {
-        return LIBC_NAME.matcher(name).matches()
-                ? Libc.BY_NAME.get(name.replace("UTF-8", "utf8"))
-                : OF_NEWER_POSTGRES.stream()
-                        .filter(each -> each.name().equals(name))
-                        .findAny()
-                        .orElse(null);
+    private static @Nullable CollationDescriptor extended(String name, Schema schema) {
+        if (LIBC_NAME.matcher(name).matches()) {
+            CollationDescriptor found = Libc.BY_NAME.get(name.replace("UTF-8", "utf8"));
+            return found == null ? null : inDatabase(found, schema);
+        }
+        return OF_NEWER_POSTGRES.stream()
+                .filter(each -> each.name().equals(name))
+                .findAny()
+                .orElse(null);
+    }
+
+    /// A predefined collation follows the GNU C library if the database's locale does. Stored SQL refers to it by name, so
+    /// its order must never change within a database.
+    private static CollationDescriptor inDatabase(CollationDescriptor predefined, Schema schema) {
+        IcuLocale locale = schema.defaultLocale();
+        return locale != null && locale.followsGlibc() ? predefined.followingGlibc() : predefined;
     }
 
     /// Whether it needs [ClusterFeature#LOCALES].
@@ -203,7 +217,7 @@ public final class Collations {
         }
         if (oid >= FIRST_LIBC_OID) {
             return oid < FIRST_LIBC_OID + Libc.ALL.size()
-                    ? Libc.ALL.get((int) (oid - FIRST_LIBC_OID))
+                    ? inDatabase(Libc.ALL.get((int) (oid - FIRST_LIBC_OID)), schema)
                     : null;
         }
         return oid < FIRST_ICU_OID + Icu.ALL.size()
@@ -234,7 +248,7 @@ public final class Collations {
         if (found != null) {
             return found;
         }
-        return locale == null ? describe(Collation.C, schema) : named(locale);
+        return locale == null ? describe(Collation.C, schema) : inDatabase(named(locale), schema);
     }
 
     /// Whether its name alone finds it.

@@ -29,6 +29,7 @@ import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
 import java.util.List;
@@ -75,6 +76,7 @@ public final class CatalogVersions {
         for (DatabaseDescriptor database : catalog.databases()) {
             addSettings(database.settings());
             required.addIf(!database.locale().equals(DatabaseLocale.C), ClusterFeature.LOCALES);
+            addLocale(database.locale().locale());
             database.embedded().forEach(this::addObject);
             required.addIf(
                     !database.replication().equals(Replication.NONE),
@@ -117,6 +119,11 @@ public final class CatalogVersions {
     private void add(@Nullable Collation collation) {
         required.addIf(
                 collation != null && Collations.isExtended(collation), ClusterFeature.LOCALES);
+        addLocale(Collation.localeOf(collation));
+    }
+
+    private void addLocale(@Nullable IcuLocale locale) {
+        required.addIf(locale != null && locale.followsGlibc(), ClusterFeature.GLIBC_LOCALES);
     }
 
     private void add(TableDescriptor table) {
@@ -128,6 +135,7 @@ public final class CatalogVersions {
                     index.attribute(IndexAttribute.BtreeClasses.class) != null,
                     ClusterFeature.BTREE_CLASSES);
             required.addIf(index.hasUnicodeClasses(), ClusterFeature.UNICODE_CLASSES);
+            required.addIf(index.hasPathClasses(), ClusterFeature.JSON_PATH_CLASSES);
             required.addIf(index.hashBuckets() > 0, ClusterFeature.HASH_SHARDING);
         }
         required.addIf(!table.rowSecurity().equals(RowSecurity.NONE), ClusterFeature.ROW_SECURITY);

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.collation;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -41,7 +42,8 @@ public record CollationChanges(DdlSession session) {
                 statement.name().last(),
                 like.isIcu(),
                 like.locale(),
-                like.isNondeterministic());
+                like.isNondeterministic(),
+                like.followsGlibc());
     }
 
     /// A collation with the provider and locale that the statement asks for.
@@ -85,7 +87,11 @@ public record CollationChanges(DdlSession session) {
         if (options.containsKey("version")) {
             session.notice("01000", "VERSION has no effect: each index records its own");
         }
-        return new CollationDescriptor(0, "", "", isIcu, locale, isNondeterministic);
+        CollationDescriptor defined =
+                new CollationDescriptor(0, "", "", isIcu, locale, isNondeterministic, false);
+        return session.changes().allows(ClusterFeature.GLIBC_LOCALES)
+                ? defined.followingGlibc()
+                : defined;
     }
 
     private CollationDescriptor copied(QualifiedName name) {

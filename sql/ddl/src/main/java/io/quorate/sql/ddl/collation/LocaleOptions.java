@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.collation;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -52,10 +53,13 @@ public record LocaleOptions(DdlSession session) {
             }
         }
         if (provider.equals("libc")) {
-            IcuLocale locale = LibcLocales.of(collate);
-            if (!collate.equals(template.name())) {
-                ColumnCollations.announce(locale, session);
+            if (template.icuName() == null && collate.equals(template.name())) {
+                // The template's keys and bounds are copied, so their order stays.
+                return new DatabaseLocale(collate, ctype, template.locale());
             }
+            IcuLocale locale =
+                    LibcLocales.of(collate, session.changes().allows(ClusterFeature.GLIBC_LOCALES));
+            ColumnCollations.announce(locale, session);
             return new DatabaseLocale(collate, ctype, locale);
         }
         String name = text(options, "icu_locale");

@@ -242,7 +242,9 @@ final class InheritedParts {
                 index.orders(),
                 index.nullsNotDistinct(),
                 index.withHashBuckets(0).attributes().stream()
-                        .filter(each -> !(each instanceof IndexAttribute.UnicodeClasses))
+                        .filter(each ->
+                                !(each instanceof IndexAttribute.UnicodeClasses
+                                        || each instanceof IndexAttribute.PathClasses))
                         .map(IndexAttribute::withoutOptions)
                         .toList());
     }

@@ -89,8 +89,13 @@ public final class ColumnCollations {
         if (locale != null && locale.isLibc()) {
             session.notice(
                     "00000",
-                    "using ICU locale \"%s\" for \"%s\": punctuation and symbols may sort differently"
-                            .formatted(locale.tag(), locale.name()));
+                    "using ICU locale \"%s\" for \"%s\": %s may sort differently"
+                            .formatted(
+                                    locale.tag(),
+                                    locale.name(),
+                                    locale.followsGlibc()
+                                            ? "some characters beyond ASCII"
+                                            : "spaces, punctuation and symbols"));
         }
     }
 

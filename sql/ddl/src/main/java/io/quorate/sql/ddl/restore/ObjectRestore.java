@@ -85,6 +85,8 @@ public final class ObjectRestore {
     /// @param keepsIds whether the objects get their old oids again, which nothing live may have
     public void run(boolean keepsIds, Rows rows) {
         if (!Objects.equals(past.defaultLocale(), live.defaultLocale())) {
+            boolean hasSameName =
+                    past.database().locale().name().equals(live.database().locale().name());
             throw new QuorateException(
                             ErrorCode.COLLATION_MISMATCH,
                             "cannot restore objects of a database with locale \"%s\" into one with locale \"%s\""
@@ -92,7 +94,9 @@ public final class ObjectRestore {
                                             past.database().locale().name(),
                                             live.database().locale().name()))
                     .withHint(
-                            "Restore them into a database with their locale, or restore the whole database.");
+                            hasSameName
+                                    ? "The order of a locale also depends on its provider, and on the release that created the database. Restore the whole database."
+                                    : "Restore them into a database with their locale, or restore the whole database.");
         }
         // A copy must not show rows to a role that has lost its access to them. A whole schema is
         // closed instead of its objects, since views and functions must keep their owners.

@@ -261,6 +261,7 @@ final class Prerequisites {
         CollationDescriptor now = counterparts.of(collation);
         if (now != null) {
             if (now.isIcu() != collation.isIcu()
+                    || now.followsGlibc() != collation.followsGlibc()
                     || now.isNondeterministic() != collation.isNondeterministic()
                     || !now.locale().equals(collation.locale())) {
                 throw changed("collation", collation.name());

@@ -3,15 +3,19 @@ package io.quorate.sql.function.collation;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.SqlOperator;
+import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
+import org.jspecify.annotations.Nullable;
 
-/// The variants of the regular-expression functions and operators for ICU collations, whose character classes follow
-/// Unicode. A variant has an oid of its own, so no plan, index or other node takes it for the original.
+/// The variants of the regular-expression and JSON path functions and operators that have the character classes of a
+/// locale. A variant has an oid of its own, so no plan, index or other node takes it for the original.
 public final class UnicodePatterns {
-    /// A variant's oid is the original's plus this.
-    private static final int OID_OFFSET = -1_500_000_000;
+    /// A variant's oid is the original's plus the offset of its classes.
+    private static final int UNICODE_OFFSET = -1_500_000_000;
+
+    private static final int GLIBC_OFFSET = -1_600_000_000;
 
     private static final int BUILT_IN_OIDS = 16_384;
 
@@ -24,24 +28,61 @@ public final class UnicodePatterns {
                         && function.argumentTypes().get(1).sameTypeAs(SqlType.TEXT));
     }
 
-    public static boolean isVariant(int oid) {
-        return oid > OID_OFFSET && oid < OID_OFFSET + BUILT_IN_OIDS;
+    /// Whether the built-in function of this name applies a JSON path.
+    public static boolean appliesPath(String name) {
+        return name.startsWith("jsonb_path_");
     }
 
-    public static int variantOid(int original) {
-        return original + OID_OFFSET;
+    public static boolean isVariant(int oid) {
+        return classesOf(oid) != CharClasses.DEFAULT;
+    }
+
+    /// @param locale null for the order of code points
+    public static CharClasses classesOf(@Nullable IcuLocale locale) {
+        if (locale == null) {
+            return CharClasses.DEFAULT;
+        }
+        return locale.followsGlibc() ? CharClasses.GLIBC : CharClasses.UNICODE;
+    }
+
+    public static CharClasses classesOf(int oid) {
+        if (oid > GLIBC_OFFSET && oid < GLIBC_OFFSET + BUILT_IN_OIDS) {
+            return CharClasses.GLIBC;
+        }
+        return oid > UNICODE_OFFSET && oid < UNICODE_OFFSET + BUILT_IN_OIDS
+                ? CharClasses.UNICODE
+                : CharClasses.DEFAULT;
+    }
+
+    public static int variantOid(int original, CharClasses classes) {
+        return original + offsetOf(classes);
+    }
+
+    private static int offsetOf(CharClasses classes) {
+        return switch (classes) {
+            case DEFAULT -> 0;
+            case UNICODE -> UNICODE_OFFSET;
+            case GLIBC -> GLIBC_OFFSET;
+        };
     }
 
     /// Any oid but a variant's is returned unchanged.
     public static int originalOid(int oid) {
-        return isVariant(oid) ? oid - OID_OFFSET : oid;
+        return oid - offsetOf(classesOf(oid));
     }
 
-    public static SqlFunction variant(SqlFunction function) {
-        // All locales have the same classes.
-        Collation root = new Collation(0, new IcuLocale("und"));
+    public static SqlFunction variant(SqlFunction function, CharClasses classes) {
+        // All locales of a kind have the same classes.
+        Collation root =
+                new Collation(
+                        0,
+                        new IcuLocale(
+                                "und",
+                                classes == CharClasses.GLIBC
+                                        ? IcuLocale.Kind.GLIBC
+                                        : IcuLocale.Kind.DETERMINISTIC));
         return new SqlFunction(
-                variantOid(function.oid()),
+                variantOid(function.oid(), classes),
                 function.name(),
                 function.argumentTypes(),
                 function.variadic(),
@@ -57,22 +98,22 @@ public final class UnicodePatterns {
                                                 call.argumentTypes(), call.resultType(), root)));
     }
 
-    public static SqlOperator variant(SqlOperator operator) {
+    public static SqlOperator variant(SqlOperator operator, CharClasses classes) {
         SqlOperator.Negator negator = operator.negator();
         return new SqlOperator(
-                variantOid(operator.oid()),
+                variantOid(operator.oid(), classes),
                 operator.symbol(),
                 operator.left(),
                 operator.right(),
                 operator.resultType(),
-                variant(operator.function()),
+                variant(operator.function(), classes),
                 0,
                 negator == null
                         ? null
                         : new SqlOperator.Negator(
-                                variantOid(negator.oid()),
+                                variantOid(negator.oid(), classes),
                                 negator.symbol(),
-                                variant(negator.function()),
+                                variant(negator.function(), classes),
                                 0));
     }
 }

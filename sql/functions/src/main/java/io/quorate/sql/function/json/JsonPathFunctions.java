@@ -7,10 +7,14 @@ import static io.quorate.sql.function.registry.Args.present;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.CallContext;
+import io.quorate.sql.function.Implementation;
+import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.path.JsonPath;
 import io.quorate.sql.pattern.ParsedDateTime;
+import io.quorate.sql.regex.CharClasses;
+import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigDecimal;
 import java.util.List;
@@ -27,28 +31,54 @@ public final class JsonPathFunctions {
                 registry,
                 "_tz",
                 c -> new ParsedDateTime.LocalZone(c.format().zone(), c.transactionMicros()));
-        registry.function("jsonb_path_exists_opr", (c, a) -> exists(a, null, null, true));
-        registry.function(
-                "jsonb_path_match_opr", (c, a) -> condition(items(a, null, null, true), true));
+        function(registry, "jsonb_path_exists_opr", (c, a) -> exists(a, null, null, true));
+        function(
+                registry,
+                "jsonb_path_match_opr",
+                (c, a) -> condition(items(a, null, null, true), true));
     }
 
     private static void register(
             Registry registry,
             String suffix,
             Function<CallContext, ParsedDateTime.@Nullable LocalZone> zone) {
-        registry.function(
-                "jsonb_path_query" + suffix, (c, a) -> items(a, zone.apply(c)).iterator());
-        registry.function(
-                "jsonb_path_query_array" + suffix, (c, a) -> Json.of(items(a, zone.apply(c))));
-        registry.function(
+        function(
+                registry,
+                "jsonb_path_query" + suffix,
+                (c, a) -> items(a, zone.apply(c)).iterator());
+        function(
+                registry,
+                "jsonb_path_query_array" + suffix,
+                (c, a) -> Json.of(items(a, zone.apply(c))));
+        function(
+                registry,
                 "jsonb_path_query_first" + suffix,
                 (c, a) -> items(a, zone.apply(c)).stream().findFirst().orElse(null));
-        registry.function(
+        function(
+                registry,
                 "jsonb_path_exists" + suffix,
                 (c, a) -> exists(a, jsonAt(a, 2), zone.apply(c), booleanAt(a, 3)));
-        registry.function(
+        function(
+                registry,
                 "jsonb_path_match" + suffix,
                 (c, a) -> condition(items(a, zone.apply(c)), booleanAt(a, 3)));
+    }
+
+    /// Registers a function whose path gets the character classes of the call.
+    private static void function(Registry registry, String name, Implementation body) {
+        registry.binding(
+                name,
+                call -> {
+                    CharClasses classes =
+                            UnicodePatterns.classesOf(Collation.localeOf(call.collation()));
+                    return classes == CharClasses.DEFAULT
+                            ? body
+                            : (context, given) -> {
+                                @Nullable Object[] arguments = given.clone();
+                                arguments[1] = pathAt(given).with(classes);
+                                return body.call(context, arguments);
+                            };
+                });
     }
 
     private static List<Json> items(@Nullable Object[] a, ParsedDateTime.@Nullable LocalZone zone) {

@@ -1,6 +1,7 @@
 package io.quorate.sql.function.regex;
 
 import io.quorate.sql.function.Signature;
+import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.regex.Regex;
 import io.quorate.sql.type.collation.Collation;
@@ -25,10 +26,7 @@ final class PatternCache {
     private final CharClasses classes;
 
     PatternCache(Signature call) {
-        classes =
-                Collation.localeOf(call.collation()) == null
-                        ? CharClasses.DEFAULT
-                        : CharClasses.UNICODE;
+        classes = UnicodePatterns.classesOf(Collation.localeOf(call.collation()));
     }
 
     Regex of(String pattern, String flags) {

@@ -138,7 +138,7 @@ public final class Functions {
                         ? byOid.get(UnicodePatterns.originalOid(oid))
                         : hidden.declared(argumentTypes, resultType);
         if (UnicodePatterns.isVariant(oid) && found instanceof SqlFunction original) {
-            found = UnicodePatterns.variant(original);
+            found = UnicodePatterns.variant(original, UnicodePatterns.classesOf(oid));
         }
         return found instanceof SqlFunction function && !function.variadic()
                 ? new ResolvedFunction(

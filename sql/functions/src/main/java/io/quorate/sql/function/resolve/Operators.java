@@ -128,7 +128,7 @@ public final class Operators {
             int oid, List<SqlType> argumentTypes, SqlType resultType) {
         SqlOperator operator = byOid.get(UnicodePatterns.originalOid(oid));
         if (operator != null && UnicodePatterns.isVariant(oid)) {
-            operator = UnicodePatterns.variant(operator);
+            operator = UnicodePatterns.variant(operator, UnicodePatterns.classesOf(oid));
         }
         return operator == null
                 ? null

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.pattern.ParsedDateTime;
+import io.quorate.sql.regex.CharClasses;
 import java.math.BigDecimal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +21,25 @@ public final class JsonPath {
     private final PathNode node;
     private final String text;
     private final boolean hasDateTimeOrKeyValue;
+    private final boolean usesClasses;
+    private final CharClasses classes;
 
-    JsonPath(boolean strict, PathNode node, boolean hasDateTimeOrKeyValue) {
+    JsonPath(boolean strict, PathNode node, boolean hasDateTimeOrKeyValue, boolean usesClasses) {
         this.hasDateTimeOrKeyValue = hasDateTimeOrKeyValue;
         this.strict = strict;
         this.node = node;
         this.text = PathText.format(strict, node);
+        this.usesClasses = usesClasses;
+        this.classes = CharClasses.DEFAULT;
+    }
+
+    private JsonPath(JsonPath path, CharClasses classes) {
+        this.hasDateTimeOrKeyValue = path.hasDateTimeOrKeyValue;
+        this.strict = path.strict;
+        this.node = path.node;
+        this.text = path.text;
+        this.usesClasses = path.usesClasses;
+        this.classes = classes;
     }
 
     /// 42601 for what is no path.
@@ -75,6 +89,16 @@ public final class JsonPath {
         return hasDateTimeOrKeyValue;
     }
 
+    /// False only if the path means the same under all character classes.
+    public boolean usesClasses() {
+        return usesClasses;
+    }
+
+    /// Returns the path for a search in which `like_regex` has these classes. They are no part of the value.
+    public JsonPath with(CharClasses wanted) {
+        return usesClasses && wanted != classes ? new JsonPath(this, wanted) : this;
+    }
+
     PathNode node() {
         return node;
     }
@@ -91,7 +115,7 @@ public final class JsonPath {
                             "Jsonpath parameters should be encoded as key-value pairs of \"vars\""
                                     + " object.");
         }
-        return new PathRun(strict, target, (Json.Object) variables, arithmetic, zone);
+        return new PathRun(strict, target, (Json.Object) variables, arithmetic, zone, classes);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonOrder;
 import io.quorate.sql.json.path.PathRun.Place;
+import io.quorate.sql.regex.CharClasses;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -15,8 +16,10 @@ final class PathConditions {
     private final PathRun run;
     private final boolean strict;
     private final PathDateTimes dateTimes;
+    private final CharClasses classes;
 
-    PathConditions(PathRun run, boolean strict, PathDateTimes dateTimes) {
+    PathConditions(PathRun run, boolean strict, PathDateTimes dateTimes, CharClasses classes) {
+        this.classes = classes;
         this.dateTimes = dateTimes;
         this.run = run;
         this.strict = strict;
@@ -71,7 +74,7 @@ final class PathConditions {
                             (left, right) ->
                                     left instanceof Json.Text(String text)
                                                     && dateTimes.valueOf(left) == null
-                                            ? (Boolean) like.pattern().isIn(text)
+                                            ? (Boolean) like.pattern().with(classes).isIn(text)
                                             : null);
         };
     }

@@ -9,6 +9,7 @@ import io.quorate.sql.json.path.PathNode.Method;
 import io.quorate.sql.json.path.PathNode.Predicate;
 import io.quorate.sql.json.path.PathNode.Step;
 import io.quorate.sql.json.path.PathTokens.Kind;
+import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.regex.Regex;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ final class PathParser {
     private int subscripts;
 
     private boolean hasDateTimeOrKeyValue;
+    private boolean usesClasses;
 
     PathParser(String text, boolean checksPatterns) {
         this.checksPatterns = checksPatterns;
@@ -48,7 +50,7 @@ final class PathParser {
         if (tokens.kind() != Kind.END) {
             throw tokens.error();
         }
-        return new JsonPath(strict, node, hasDateTimeOrKeyValue);
+        return new JsonPath(strict, node, hasDateTimeOrKeyValue, usesClasses);
     }
 
     static String nameOf(Method method) {
@@ -148,6 +150,7 @@ final class PathParser {
                         .filter(flag -> flags.indexOf(flag) >= 0)
                         .mapToObj(Character::toString)
                         .collect(Collectors.joining());
+        usesClasses |= CharClasses.mayAffect(regex);
         Regex pattern = Regex.ofJsonPath(regex, regexOptions(each));
         return new PathNode.LikeRegex(
                 operand, regex, each, checksPatterns ? pattern.checked() : pattern);

@@ -8,6 +8,7 @@ import io.quorate.sql.json.Json;
 import io.quorate.sql.json.path.PathNode.Expression;
 import io.quorate.sql.json.path.PathNode.Step;
 import io.quorate.sql.pattern.ParsedDateTime;
+import io.quorate.sql.regex.CharClasses;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -39,13 +40,14 @@ final class PathRun {
             Json root,
             Json.@Nullable Object variables,
             JsonPath.Arithmetic arithmetic,
-            ParsedDateTime.@Nullable LocalZone zone) {
+            ParsedDateTime.@Nullable LocalZone zone,
+            CharClasses classes) {
         this.strict = strict;
         this.root = root;
         this.variables = variables;
         this.arithmetic = arithmetic;
         this.dateTimes = new PathDateTimes(zone);
-        this.conditions = new PathConditions(this, strict, dateTimes);
+        this.conditions = new PathConditions(this, strict, dateTimes, classes);
     }
 
     /// Where an expression stands.

@@ -1,12 +1,15 @@
 package io.quorate.sql.type.collation;
 
 import com.ibm.icu.lang.UCharacter;
+import com.ibm.icu.text.CollationElementIterator;
 import com.ibm.icu.text.Collator;
 import com.ibm.icu.text.RawCollationKey;
 import com.ibm.icu.text.RuleBasedCollator;
 import com.ibm.icu.util.ULocale;
 import com.ibm.icu.util.VersionInfo;
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
@@ -29,8 +32,14 @@ public final class IcuLocale {
 
     private static final int MARKS_MAX = 1_000;
 
-    /// What a character takes at most while its key is built.
-    private static final long BYTES_PER_CHARACTER = 16;
+    /// A character has up to 31 collation elements: a ligature has those of all its letters.
+    private static final int ELEMENTS_MAX = 2 * LENGTH_MAX;
+
+    /// Marks the second half of a collation element that ICU's iterator returns in two.
+    private static final int CONTINUATION = 0xc0;
+
+    /// What a character or a collation element takes at most while a text is mapped or its key is built.
+    private static final long BYTES_PER_ELEMENT = 16;
 
     /// Tailoring rules follow this in a locale's name. PostgreSQL 15's catalogs have no column for them, and so they
     /// survive a dump.
@@ -45,14 +54,17 @@ public final class IcuLocale {
         DETERMINISTIC,
         /// Strings are equal if the locale ranks them equal.
         NONDETERMINISTIC,
-        /// Deterministic, with a name of the C library.
-        LIBC
+        /// Deterministic, with a name of the C library, but ICU's order and character classes.
+        LIBC,
+        /// As [#LIBC], with the GNU C library's character classes and [order of punctuation][GlibcOrder].
+        GLIBC
     }
 
     private final String name;
     private final Kind kind;
     private volatile @Nullable ULocale resolved;
     private volatile @Nullable Collator prototype;
+    private volatile @Nullable GlibcOrder glibcOrder;
 
     /// A frozen collator locks for each call, so each thread takes a clone and leaves it here for the next.
     private final AtomicReference<@Nullable Collator> spare = new AtomicReference<>();
@@ -86,7 +98,11 @@ public final class IcuLocale {
     }
 
     public boolean isLibc() {
-        return kind == Kind.LIBC;
+        return kind == Kind.LIBC || followsGlibc();
+    }
+
+    public boolean followsGlibc() {
+        return kind == Kind.GLIBC;
     }
 
     /// Whether it needs cluster version 4.
@@ -121,19 +137,26 @@ public final class IcuLocale {
     public void writeSortKey(String text, ByteWriter out) {
         requireWithinLimits(text);
         Collator collator = borrow();
-        RawCollationKey key = collator.getRawCollationKey(text, null);
-        out.putRaw(key.bytes, 0, key.size);
+        reserveKey(text, (RuleBasedCollator) collator);
+        GlibcOrder order = glibcOrder();
+        RawCollationKey key = collator.getRawCollationKey(order.prepare(text), null);
+        out.putRaw(key.bytes, 0, key.size - 1);
+        order.writeLastLevel(text, out);
+        out.putByte(0);
         giveBack(collator, text.length());
     }
 
     /// Texts that the locale ranks equal are ordered by code point, if it is deterministic.
     public int compare(String left, String right) {
-        requireWithinLimits(left);
-        requireWithinLimits(right);
-        Collator collator = borrow();
-        int order = collator.compare(left, right);
-        giveBack(collator, Math.max(left.length(), right.length()));
+        // ICU's own comparison disagrees with its keys about an accent before `ß`.
+        int order = sortKey(left).compareTo(sortKey(right));
         return order != 0 || !isDeterministic() ? order : StringTypes.compare(left, right);
+    }
+
+    private ByteSlice sortKey(String text) {
+        ByteWriter out = new ByteWriter(64);
+        writeSortKey(text, out);
+        return out.intoSlice();
     }
 
     public String upper(String text) {
@@ -167,12 +190,16 @@ public final class IcuLocale {
     }
 
     private boolean mapsAsAscii(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) >= 0x80) {
-                return false;
-            }
+        return CaseMapping.isAscii(text) && !hasOwnCaseMapping();
+    }
+
+    private GlibcOrder glibcOrder() {
+        GlibcOrder known = glibcOrder;
+        if (known == null) {
+            known = followsGlibc() ? GlibcOrder.of(resolved().getLanguage()) : GlibcOrder.NONE;
+            glibcOrder = known;
         }
-        return !hasOwnCaseMapping();
+        return known;
     }
 
     private ULocale resolved() {
@@ -221,6 +248,7 @@ public final class IcuLocale {
         RuleBasedCollator base = (RuleBasedCollator) Collator.getInstance(resolved());
         int rules = name.indexOf(RULES);
         if (rules < 0) {
+            glibcOrder().configure(base);
             return base;
         }
         try {
@@ -238,7 +266,7 @@ public final class IcuLocale {
         if (text.length() > LENGTH_MAX) {
             throw beyondLimit("has more than " + LENGTH_MAX + " characters");
         }
-        StatementMemory.need(BYTES_PER_CHARACTER * text.length());
+        StatementMemory.need(BYTES_PER_ELEMENT * text.length());
         int marks = 0;
         for (int i = 0; i < text.length(); ) {
             int point = text.codePointAt(i);
@@ -248,6 +276,24 @@ public final class IcuLocale {
                 throw beyondLimit("has more than " + MARKS_MAX + " combining marks in a row");
             }
         }
+    }
+
+    /// Counts the memory for the key of a text that may have more collation elements than characters.
+    private void reserveKey(String text, RuleBasedCollator collator) {
+        if (text.length() <= MARKS_MAX || (CaseMapping.isAscii(text) && !name.contains(RULES))) {
+            return;
+        }
+        CollationElementIterator elements = collator.getCollationElementIterator(text);
+        int count = 0;
+        for (int each = elements.next();
+                each != CollationElementIterator.NULLORDER;
+                each = elements.next()) {
+            Cancellation.step();
+            if ((each & CONTINUATION) != CONTINUATION && ++count > ELEMENTS_MAX) {
+                throw beyondLimit("expands to more than " + ELEMENTS_MAX + " letters and accents");
+            }
+        }
+        StatementMemory.need(BYTES_PER_ELEMENT * count);
     }
 
     private static boolean isMark(int point) {

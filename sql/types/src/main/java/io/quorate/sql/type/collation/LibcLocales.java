@@ -26,10 +26,16 @@ public final class LibcLocales {
     }
 
     /// The locale for a valid name; null for the order of code points.
-    public static @Nullable IcuLocale of(String name) {
+    ///
+    /// @param followsGlibc has no effect on the names of Windows, which begin with a capital letter
+    public static @Nullable IcuLocale of(String name, boolean followsGlibc) {
         return name.isEmpty() || BY_CODE_POINT.matcher(name).matches()
                 ? null
-                : new IcuLocale(name, IcuLocale.Kind.LIBC);
+                : new IcuLocale(
+                        name,
+                        followsGlibc && Character.isLowerCase(name.charAt(0))
+                                ? IcuLocale.Kind.GLIBC
+                                : IcuLocale.Kind.LIBC);
     }
 
     /// Takes `en_US.UTF-8`, and Windows' `English_United States.1252`. Null for an unknown language or territory.

@@ -1,0 +1,54 @@
+package io.quorate.tests.sim.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.common.codec.VersionRange;
+import io.quorate.sql.internal.PartialRestore.Selection;
+import io.quorate.tso.api.Timestamp;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A restored database has the order of its original, also where a new one with that locale has another.
+class LocaleBackupTest {
+    private static final String TOWNS =
+            """
+            CREATE TABLE town (name text PRIMARY KEY) PARTITION BY RANGE (name);
+            CREATE TABLE early PARTITION OF town FOR VALUES FROM (MINVALUE) TO ('Newark');
+            CREATE TABLE late PARTITION OF town DEFAULT;
+            CREATE INDEX ON town ((name < 'Newark' COLLATE "en_US"));
+            INSERT INTO town VALUES ('New York'), ('Newark')\
+            """;
+    private static final String READ =
+            "ADMIN CHECK TABLE town; SELECT name FROM town WHERE name ~ '\\w' ORDER BY name";
+
+    @Test
+    void eachDatabaseKeepsItsOrder(@TempDir Path older, @TempDir Path newer) {
+        try (BackupCluster source = new BackupCluster(1, 0, new VersionRange(2, 4))) {
+            source.client(() -> fillAndBackUp(source, older));
+        }
+        try (BackupCluster target = new BackupCluster(2, 1)) {
+            target.client(() -> {
+                fillAndBackUp(target, newer);
+                target.restorePart(older, null, new Selection("english", null, "older", null));
+                target.restorePart(newer, null, new Selection("english", null, "newer", null));
+                assertThat(target.sql(0, "older", READ)).containsExactly("New York", "Newark");
+                assertThat(target.sql(1, "newer", READ)).containsExactly("Newark", "New York");
+                target.sql(0, "english", "DROP TABLE town");
+                assertThatThrownBy(() ->
+                                target.restorePart(
+                                        older, null, new Selection("english", "town", null, null)))
+                        .hasMessageContaining("with locale");
+                return true;
+            });
+        }
+    }
+
+    private static Timestamp fillAndBackUp(BackupCluster cluster, Path directory) {
+        cluster.sql("CREATE DATABASE english LOCALE 'en_US.UTF-8'");
+        cluster.sql(0, "english", TOWNS);
+        return cluster.backup(directory, false, Duration.ZERO);
+    }
+}
