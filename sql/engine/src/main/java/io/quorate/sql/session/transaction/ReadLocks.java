@@ -1,5 +1,6 @@
 package io.quorate.sql.session.transaction;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Relation;
@@ -13,6 +14,7 @@ import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
+import io.quorate.txn.api.Isolation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -82,8 +84,8 @@ public final class ReadLocks {
         }
     }
 
-    /// Throws SERIALIZATION_FAILURE if a writer's snapshot is older than its lock, and a table has been dropped, truncated or
-    /// rewritten in between.
+    /// Throws if a writer's snapshot is older than its lock, and a table has been dropped, truncated or
+    /// rewritten in between. At READ COMMITTED the snapshot is that of a calling statement, which runs again if it can.
     void requireCurrentStorage(List<TableDescriptor> tables) {
         if (!isWriter || active.readsPast()) {
             return;
@@ -91,7 +93,13 @@ public final class ReadLocks {
         for (TableDescriptor table : tables) {
             TableDescriptor now = schemas.catalog().table(table.oid());
             if (table.query() == null && (now == null || !sharesStorage(table, now))) {
-                throw outdated(table);
+                throw active.isolation() == Isolation.READ_COMMITTED
+                        ? new QuorateException(
+                                ErrorCode.NEWER_ROW,
+                                "table \""
+                                        + table.name()
+                                        + "\" has changed while the statement ran")
+                        : outdated(table);
             }
         }
     }
