@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -567,6 +568,19 @@ final class PercolatorTransaction implements InternalTransaction {
     public void insert(ByteSlice key, ByteSlice value, DuplicateError duplicate) {
         showNestedWrites();
         writes.insert(key, value, duplicate);
+    }
+
+    @Override
+    public boolean hasReadPastStart() {
+        Timestamp snapshot = snapshots.timestampIfChosen();
+        Timestamp written = Timestamp.max(locks.latestForUpdate(), buffer.latestFloor());
+        return lifetime.hasStarted()
+                && (snapshot == null ? written : Timestamp.max(snapshot, written)).isAfter(start());
+    }
+
+    @Override
+    public void mapWrittenValues(BinaryOperator<ByteSlice> mapping) {
+        buffer.mapValues(mapping);
     }
 
     @Override

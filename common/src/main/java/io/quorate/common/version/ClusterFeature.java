@@ -99,6 +99,7 @@ public enum ClusterFeature {
     ORACLE_ADVANCE(5, "a restore to a time that is ahead of the cluster's"),
     GLIBC_LOCALES(5, "a locale with the C library's order of punctuation"),
     JSON_PATH_CLASSES(5, "a JSON path with the character classes of a locale"),
+    WRITER_IDS(5, "a transaction id other than the start"),
     ;
 
     private final int since;

@@ -12,6 +12,7 @@ import io.quorate.txn.api.WriteMemory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class MutationBuffer {
     private long takenBytes;
 
     private long lockBytes;
+    private Timestamp latestFloor = Timestamp.ZERO;
 
     /// Writes from this number on are not shown.
     private int hiddenFrom = Integer.MAX_VALUE;
@@ -125,6 +127,19 @@ public final class MutationBuffer {
         if (spills) {
             log.markSpilled();
         }
+        if (floor.isBefore(Timestamp.MAX)) {
+            latestFloor = Timestamp.max(latestFloor, floor);
+        }
+    }
+
+    /// The latest floor that a write has had, even if it was rolled back.
+    public Timestamp latestFloor() {
+        return latestFloor;
+    }
+
+    /// See [io.quorate.txn.internal.InternalTransaction#mapWrittenValues].
+    public void mapValues(BinaryOperator<ByteSlice> mapping) {
+        log.mapValues(mapping);
     }
 
     /// Counts a key that is about to be locked; throws as [#put]. The charge of a write includes its lock, so the

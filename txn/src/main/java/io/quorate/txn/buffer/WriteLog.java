@@ -12,6 +12,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,9 @@ final class WriteLog {
 
     private final @Nullable Supplier<SpillFile> files;
     private @Nullable SpillFile file;
+
+    /// Gives the value that is read, for a key and the value that was added.
+    private @Nullable BinaryOperator<ByteSlice> mapping;
 
     /// @param files makes the file for spilled values; null where none spill
     WriteLog(@Nullable Supplier<SpillFile> files) {
@@ -182,8 +186,17 @@ final class WriteLog {
                 chunk, at + HEADER_BYTES, (int) INTS.get(chunk, at + KEY_LENGTH));
     }
 
+    void mapValues(BinaryOperator<ByteSlice> newMapping) {
+        mapping = newMapping;
+    }
+
     /// Null if the key is deleted.
     @Nullable ByteSlice value(int write) {
+        ByteSlice added = addedValue(write);
+        return added == null || mapping == null ? added : mapping.apply(key(write), added);
+    }
+
+    private @Nullable ByteSlice addedValue(int write) {
         int length = header(write, VALUE_LENGTH);
         int at = offsetOf(write) + HEADER_BYTES + header(write, KEY_LENGTH);
         if (length == SPILLED) {

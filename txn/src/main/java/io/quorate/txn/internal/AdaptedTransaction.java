@@ -10,6 +10,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,15 @@ public class AdaptedTransaction extends ForwardingTransaction<Transaction>
 
     @Override
     public void checkLocks() {}
+
+    @Override
+    public boolean hasReadPastStart() {
+        return readTimestamp().isAfter(start());
+    }
+
+    /// The released interface cannot list the writes, so they keep their values.
+    @Override
+    public void mapWrittenValues(BinaryOperator<ByteSlice> mapping) {}
 
     @Override
     public boolean hasExpired() {

@@ -12,6 +12,7 @@ import io.quorate.txn.api.WaitPolicy;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -146,6 +147,14 @@ public interface InternalTransaction extends Transaction {
 
     /// Whether it has exceeded the [AgeLimit]. May be asked after its end.
     boolean hasExpired();
+
+    /// Whether the running statement's snapshot, a lock or a write may rest on a commit after the start. Draws no timestamp.
+    boolean hasReadPastStart();
+
+    /// Passes the values of all earlier and later writes through a function when they are read or committed.
+    ///
+    /// @param mapping takes a key and its value, and keeps the value's length. It may be given its own result
+    void mapWrittenValues(BinaryOperator<ByteSlice> mapping);
 
     // Statements that a routine runs inside the running one.
 

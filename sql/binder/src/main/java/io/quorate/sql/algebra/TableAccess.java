@@ -117,7 +117,11 @@ public record TableAccess(
                 statement(change.statement());
             }
             if (rel instanceof Rel.Scan scan && scan.relation() instanceof TableDescriptor table) {
-                scanned.put(table.oid(), table);
+                // Inside a view the same table has no system columns.
+                scanned.merge(
+                        table.oid(),
+                        table,
+                        (first, next) -> first.systemColumns().isEmpty() ? next : first);
 
                 readsTrees |= scan.tree() != null;
             } else if (rel instanceof Rel.Scan) {

@@ -9,6 +9,9 @@ import io.quorate.sql.type.value.Tids;
 
 /// Tells the versions of a row apart. A row's value ends with its writer's `xid`, as a column with the number 0.
 public final class RowVersions {
+    /// In place of a writer, before the cluster version that stores one.
+    public static final long NO_WRITER = 0;
+
     private static final int WRITER_TAG = 0;
 
     private RowVersions() {}
@@ -27,12 +30,24 @@ public final class RowVersions {
         out.putInt((int) xid);
     }
 
+    /// The value with another writer, if it has one.
+    public static ByteSlice replaceWriter(ByteSlice value, long xid) {
+        ByteSlice columns = withoutWriter(value);
+        if (columns.length() == value.length()) {
+            return value;
+        }
+        ByteWriter out = new ByteWriter(value.length());
+        out.putRaw(columns);
+        appendWriter(xid, out);
+        return out.intoSlice();
+    }
+
     public static ByteSlice withoutWriter(ByteSlice value) {
         return value.slice(0, columnsEnd(value));
     }
 
-    /// Bulk loads and older releases store no writer. A checksum stands in, which changes with the row's values.
-    private static long writerOf(ByteSlice value) {
+    /// Older releases stored some rows without a writer. A checksum stands in, which changes with the row's values.
+    public static long writerOf(ByteSlice value) {
         return columnsEnd(value) == value.length()
                 ? Types.normalXid(Tids.checksum(value))
                 : Integer.toUnsignedLong(

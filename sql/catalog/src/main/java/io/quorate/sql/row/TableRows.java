@@ -231,22 +231,28 @@ public final class TableRows {
                 : Buckets.keyOf(table, table.primary(), reference);
     }
 
+    /// What the keys of all rows begin with.
+    public ByteSlice rowPrefix() {
+        return rowPrefix;
+    }
+
     public ByteSlice rowValue(@Nullable Object[] row) {
-        return rowValue(row, new ByteWriter(64), new ByteWriter(32));
+        return rowValue(row, RowVersions.NO_WRITER);
     }
 
     /// With the `xid` of the transaction that writes it.
     public ByteSlice rowValue(@Nullable Object[] row, long writer) {
-        ByteWriter out = new ByteWriter(64);
-        writeColumns(row, out, new ByteWriter(32));
-        RowVersions.appendWriter(writer, out);
-        return out.toSlice();
+        return rowValue(row, writer, new ByteWriter(64), new ByteWriter(32));
     }
 
     /// With buffers that the caller keeps for many rows.
-    public ByteSlice rowValue(@Nullable Object[] row, ByteWriter out, ByteWriter scratch) {
+    public ByteSlice rowValue(
+            @Nullable Object[] row, long writer, ByteWriter out, ByteWriter scratch) {
         out.clear();
         writeColumns(row, out, scratch);
+        if (writer != RowVersions.NO_WRITER) {
+            RowVersions.appendWriter(writer, out);
+        }
         return out.toSlice();
     }
 

@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.host.LockHost;
 import io.quorate.sql.lock.host.SingleNodeAuthority;
 import io.quorate.sql.lock.model.LockListing;
@@ -27,6 +28,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -122,11 +125,15 @@ public final class ClusterLocks {
     public LockListing list() {
         List<LockListing.Lock> locks = new ArrayList<>();
         List<LockListing.Running> transactions = new ArrayList<>();
+        SortedMap<Timestamp, Timestamp> assigned = new TreeMap<>();
         for (LockListing listing : listOn(meta.nodes(), _ -> false).values()) {
             locks.addAll(listing.locks());
             transactions.addAll(listing.transactions());
+            if (listing.ids() != null) {
+                assigned.putAll(listing.ids());
+            }
         }
-        return new LockListing(locks, transactions);
+        return new LockListing(locks, transactions, assigned);
     }
 
     /// Whether a session of any node runs the transaction. Waits some seconds for nodes that do not answer.
@@ -256,15 +263,23 @@ public final class ClusterLocks {
         Map<Integer, List<Timestamp>> rowWaits = new HashMap<>();
         waitGraph.rowWaits().forEach(wait -> rowWaits.put(wait.waiter().session(), wait.holders()));
         List<LockListing.Running> transactions = new ArrayList<>();
+        SortedMap<Timestamp, Timestamp> assigned = new TreeMap<>();
         sessions.forEach((processId, session) -> {
             Timestamp start = session.transactionStart();
+            Timestamp id = session.id().ifAssigned();
+            if (start != null && id != null) {
+                assigned.put(start, id);
+            }
             List<Timestamp> awaited = rowWaits.getOrDefault(processId, List.of());
             if (start != null || !awaited.isEmpty()) {
                 Timestamp shown = start == null ? Timestamp.ZERO : start;
                 transactions.add(new LockListing.Running(processId, shown, awaited));
             }
         });
-        return new LockListing(List.copyOf(locks), List.copyOf(transactions));
+        return new LockListing(
+                List.copyOf(locks),
+                List.copyOf(transactions),
+                ClusterFeature.WRITER_IDS.isActive(env) ? assigned : null);
     }
 
     /// A transaction that a session runs beside its own, as schema changes do, is recognized by the thread.

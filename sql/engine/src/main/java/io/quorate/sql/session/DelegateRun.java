@@ -44,6 +44,7 @@ import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.runner.StatementResult;
 import io.quorate.sql.session.transaction.ReadLocks;
 import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.WriterId;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
@@ -149,6 +150,12 @@ final class DelegateRun {
         transactions
                 .captured()
                 .setLeaf(request.scope() instanceof InLeaf ? GatewayOnly::error : null);
+        transactions
+                .writerId()
+                .setRoot(
+                        request.scope() instanceof InLeaf
+                                ? new WriterId.Root(request.transactionId(), GatewayOnly::error)
+                                : null);
         sequences.setMayDraw(!(request.scope() instanceof InLeaf scope && scope.hasSiblings()));
         transactions
                 .deferred()

@@ -34,6 +34,7 @@ import io.quorate.sql.session.service.Workspaces;
 import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.NoticeQueue;
+import io.quorate.sql.session.state.RowPrefixes;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionPositions;
 import io.quorate.sql.session.state.SessionScope;
@@ -101,7 +102,10 @@ final class SessionParts implements AutoCloseable {
         notices.undoOnRetry(transactions.undo());
         SessionPositions positions =
                 new SessionPositions(
-                        services.schemas()::newId, memory.state(), this::requireGateway);
+                        services.schemas()::newId,
+                        memory.state(),
+                        this::requireGateway,
+                        new RowPrefixes(transactions.visibleSchema()::schema)::lack);
         transactions.completion().addListener(positions);
         session =
                 new SessionScope(login, settings, transactions, services.usage(), positions, names);

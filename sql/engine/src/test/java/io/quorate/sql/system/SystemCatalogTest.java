@@ -181,7 +181,9 @@ class SystemCatalogTest {
                         () -> List.of(),
                         () -> List.of(),
                         () -> List.of(),
-                        () -> new ClusterActivity(List.of(), new LockListing(List.of(), List.of())),
+                        () ->
+                                new ClusterActivity(
+                                        List.of(), new LockListing(List.of(), List.of(), null)),
                         sequence -> new SequencePosition(sequence.first(), false),
                         _ -> UsageTotals.UNKNOWN,
                         0,

@@ -5,6 +5,7 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.cache.CacheMap;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.dml.RowRecheck;
@@ -35,6 +36,7 @@ public final class CompiledPlan {
     private final PlanTriggers triggers;
     private final PlanLocks locks;
     private final boolean mayRunVolatileRoutine;
+    private final List<TableDescriptor> tablesWithVersions;
     private final CacheMap<Object, CompiledPlan> variants =
             new CacheMap<>(variant -> variant.variants().clear());
 
@@ -54,6 +56,7 @@ public final class CompiledPlan {
         this.privileges = privileges;
         this.physical = physical;
 
+        this.tablesWithVersions = physical.tablesWithVersions();
         this.triggers = PlanTriggers.of(physical);
         this.forwardability = new Forwardability(physical, triggers);
         this.locks = PlanLocks.of(physical, privileges);
@@ -117,6 +120,11 @@ public final class CompiledPlan {
     /// statement, so the statement cannot leave its row locks to its commit.
     public boolean mayRunVolatileRoutine() {
         return mayRunVolatileRoutine;
+    }
+
+    /// See [PhysicalPlan#tablesWithVersions].
+    public List<TableDescriptor> tablesWithVersions() {
+        return tablesWithVersions;
     }
 
     public PlanLocks locks() {

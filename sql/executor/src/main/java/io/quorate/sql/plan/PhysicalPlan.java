@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// How a statement is executed, as immutable data. Valid for the schema version it was planned for.
@@ -81,6 +82,13 @@ public record PhysicalPlan(
             }
             default -> List.of();
         };
+    }
+
+    /// The tables whose `xmin` or `ctid` it may read; some perhaps twice.
+    public List<TableDescriptor> tablesWithVersions() {
+        return Stream.concat(access.scanned().stream(), changedTables().stream())
+                .filter(table -> !table.systemColumns().isEmpty())
+                .toList();
     }
 
     /// Its inputs, and the common tables of a WITH.

@@ -1,6 +1,7 @@
 package io.quorate.sql.function;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.RandomSource;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -33,6 +34,14 @@ public interface CallContext {
 
     /// The running transaction's number; null where it wrote nothing so far and `onlyWriting` is asked.
     @Nullable Long transactionId(boolean onlyWriting);
+
+    /// The transaction number to store in a row that is being written.
+    ///
+    /// @param rowPrefix what the keys of its table's rows begin with
+    /// @param isFinal whether the statement shows the row's version, or stores the row outside the write buffer
+    default long writerId(ByteSlice rowPrefix, boolean isFinal) {
+        return Check.present(transactionId(false), "a writer has an id");
+    }
 
     /// Lets time pass; ends with 57014 when the statement is cancelled.
     void sleep(long micros);

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The table of built-in types, by OID and by name. Filled once, immutable.
 public final class Types {
+    private static final long NORMAL_XIDS = (1L << 31) - 3;
+
     private static final Map<Integer, SqlType> BY_OID = new LinkedHashMap<>();
     private static final Map<String, SqlType> BY_NAME = new LinkedHashMap<>();
 
@@ -147,7 +149,7 @@ public final class Types {
         return types;
     }
 
-    /// The `xid` for an `xid8`. A transaction's `xid8` is its start timestamp, whose low bits wrap within seconds. Its `xid`
+    /// The `xid` for an `xid8`. A transaction's `xid8` is a timestamp, whose low bits wrap within seconds. Its `xid`
     /// follows the timestamp's ordinal instead, and is a positive `integer`. A number that is no timestamp of the years
     /// 2004 to 2109 keeps its low 32 bits, as in PostgreSQL.
     public static long xid(long xid8) {
@@ -159,6 +161,16 @@ public final class Types {
 
     /// A counter as an `xid` that fits `integer` and is none of the three special ids.
     public static long normalXid(long counter) {
-        return 3 + counter % ((1L << 31) - 3);
+        return 3 + counter % NORMAL_XIDS;
+    }
+
+    /// How many ids `xid` lies before `now`. An eighth of the cycle counts as later, and has a negative age.
+    public static long xidAge(long xid, long now) {
+        if (xid < 3) {
+            // Catalogs show 0 as their frozen id, which monitors must not take for a coming
+            // wraparound.
+            return xid == 0 ? 0 : Integer.MAX_VALUE;
+        }
+        return Math.floorMod(now - xid + NORMAL_XIDS / 8, NORMAL_XIDS) - NORMAL_XIDS / 8;
     }
 }

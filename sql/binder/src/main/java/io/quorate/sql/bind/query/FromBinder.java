@@ -11,6 +11,7 @@ import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.Rel.LockTarget;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.algebra.TableTree;
+import io.quorate.sql.bind.resolve.SavedTids;
 import io.quorate.sql.bind.routine.TransitionTables;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
@@ -541,7 +542,7 @@ public final class FromBinder {
             columns.add(
                     new Scope.Column(
                             i < renamed.size() ? renamed.get(i).text() : column.name(),
-                            new Expr.ColumnRef(i, column.type()),
+                            SavedTids.column(i, column, binding),
                             column.tableOid(),
                             column.columnNumber(),
                             name.isEmpty() ? null : name,

@@ -35,7 +35,7 @@ public final class RowKeyOperands {
         return other.type().sameTypeAs(SqlType.TID)
                         && values.type().sameTypeAs(conversion.resultType())
                 ? new Expr.Call(conversion, List.of(values))
-                : values;
+                : SavedTids.operand(values);
     }
 
     /// If `other` is a `tid`, turns a literal, parameter or converted text that holds bytes into a row's key.
@@ -51,7 +51,7 @@ public final class RowKeyOperands {
                                     && cast.operand().type().kind().isString());
             return isGiven && value.type().sameTypeAs(SqlType.BYTEA)
                     ? new Expr.Call(ROW_KEY, List.of(value))
-                    : value;
+                    : SavedTids.operand(value);
         }
         if (binding.literals().mayOccurIn(value)) {
             // The literal's text decides its type.

@@ -272,6 +272,11 @@ public final class Binding {
         }
     }
 
+    /// Whether the statement has a reference to a column of this name. Walks the syntax tree.
+    public boolean names(String column) {
+        return root != null && SystemColumns.hasReference(root, each -> each.last().equals(column));
+    }
+
     /// Whether the statement has a reference such as `t.column`. Walks the syntax tree.
     public boolean namesQualified(String column) {
         return root != null

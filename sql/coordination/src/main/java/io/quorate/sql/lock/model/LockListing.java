@@ -1,11 +1,24 @@
 package io.quorate.sql.lock.model;
 
+import io.quorate.common.codec.Added;
 import io.quorate.common.codec.Fixed;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /// Who holds and awaits which locks, on one node or in the cluster.
-public record LockListing(List<Lock> locks, List<Running> transactions) {
+///
+/// @param ids of the transactions that have asked for one, by their starts; null before cluster version 5
+public record LockListing(
+        List<Lock> locks,
+        List<Running> transactions,
+        @Added(1) @Nullable SortedMap<Timestamp, Timestamp> ids) {
+    /// The id to show for the transaction with this start.
+    public Timestamp idOf(Timestamp start) {
+        return ids == null ? start : ids.getOrDefault(start, start);
+    }
+
     /// @param isLocal whether the node granted it without the host
     /// @param waitingSinceMillis by the node's wall clock; 0 if granted
     public record Lock(

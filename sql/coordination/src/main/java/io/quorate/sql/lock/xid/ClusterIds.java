@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Assigns transaction ids, and finds those that run at a snapshot anywhere in the cluster.
 ///
@@ -32,6 +33,8 @@ import java.util.TreeSet;
 /// - An id commits only if it is later than the grant of its node's table lock lease, and only within that lease.
 /// - The lock host asks the node of every lease, which lists its ids and assigns no lower one afterwards.
 /// - A silent node is awaited until its lease is revoked. No list is made for a snapshot before the end of that lease.
+///
+/// A writer without an id is listed too (see [TransactionId]). Its table locks keep its commit within the lease.
 public final class ClusterIds {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -101,6 +104,28 @@ public final class ClusterIds {
 
     NodeIds local() {
         return local;
+    }
+
+    /// Lists a writer under a placeholder, and returns that. Asks no other node.
+    long addWriter() {
+        LockLease lease = client.lease();
+        return local.addWriter(
+                Timestamp.max(oracle.lastSeen(), new Timestamp(lease == null ? 0 : lease.id())));
+    }
+
+    /// Lists a writer under its start instead. Null if a snapshot may already count that as ended. Asks no other node.
+    @Nullable Assigned reserve(long placeholder, Timestamp start) {
+        LockLease lease = client.lease();
+        return lease != null
+                        && start.value() >= lease.id()
+                        && local.reserve(placeholder, start.value())
+                ? new Assigned(start.value(), lease)
+                : null;
+    }
+
+    /// An id above all that were assigned before the call.
+    Assigned assignFresh() {
+        return assign(oracle.next(), false);
     }
 
     /// The id is the transaction's start, unless a snapshot may already count that as ended.

@@ -3,7 +3,6 @@ package io.quorate.sql.lock.xid;
 import io.quorate.common.env.Promise;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -13,15 +12,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The transaction ids that this node's sessions have been given, while they run and for a time after their commits.
-/// Transactions that never ask for their id are not here. For any thread; never blocks.
+/// Writers that have not asked for their id are in [NodeWriters]. For any thread; never blocks.
 final class NodeIds {
     static final int COMMITS_MAX = 65_536;
 
     /// For each id, what completes at its end if it is committing.
     private final NavigableMap<Long, Optional<Promise<Boolean>>> running = new TreeMap<>();
 
-    private final NavigableSet<Commit> commits =
-            new TreeSet<>(Comparator.comparing(Commit::latest).thenComparingLong(Commit::id));
+    private final NavigableSet<Commit> commits = new TreeSet<>();
+
+    private final NodeWriters writers = new NodeWriters();
 
     /// The newest snapshot that was asked about. It counts every lower id that it was not told of as ended.
     private Timestamp fence = Timestamp.ZERO;
@@ -29,8 +29,34 @@ final class NodeIds {
     /// The newest commit that is no longer kept.
     private Timestamp forgotten = Timestamp.ZERO;
 
-    /// @param latest the commit timestamp, or its limit if the outcome is unknown
-    private record Commit(Timestamp latest, long id) {}
+    /// Lists a writer under a placeholder, and returns that. It is odd and so no id, above all snapshots that have been
+    /// answered, and below every timestamp that is yet to be drawn.
+    synchronized long addWriter(Timestamp lastSeen) {
+        long placeholder = Timestamp.max(fence, lastSeen).value() | 1;
+        writers.add(placeholder);
+        return placeholder;
+    }
+
+    /// Lists a writer under its start instead of its placeholder. False if a snapshot has passed the start.
+    synchronized boolean reserve(long placeholder, long start) {
+        if (start < fence.value()) {
+            return false;
+        }
+        writers.end(placeholder, Timestamp.ZERO);
+        writers.add(start);
+        return true;
+    }
+
+    /// Makes a [reserved][#reserve] start an id.
+    synchronized void registerReserved(long start) {
+        writers.end(start, Timestamp.ZERO);
+        running.put(start, Optional.empty());
+    }
+
+    /// As [#end], for a placeholder or a reserved start.
+    synchronized void endWriter(long number, Timestamp latest) {
+        writers.end(number, latest);
+    }
 
     /// False if a snapshot has passed the id.
     synchronized boolean register(long id) {
@@ -68,7 +94,7 @@ final class NodeIds {
 
     /// The ids below a fenced snapshot that may commit after it; null if that is no longer known.
     synchronized @Nullable List<Long> runningAt(Timestamp snapshot) {
-        if (forgotten.isAfter(snapshot)) {
+        if (forgotten.isAfter(snapshot) || !writers.knows(snapshot)) {
             return null;
         }
         List<Long> ids = new ArrayList<>(running.headMap(snapshot.value()).keySet());
@@ -77,6 +103,7 @@ final class NodeIds {
                 ids.add(commit.id());
             }
         }
+        ids.addAll(writers.runningAt(snapshot));
         return ids;
     }
 }

@@ -237,6 +237,7 @@ public final class Backfill {
         private static final long STEP_BYTES = 256 << 10;
 
         private final TableLoad load;
+        private final long writer = session.writerId();
         private final int columns;
         private final Supplier<@Nullable Object @Nullable []> source;
         private final Consumer<@Nullable Object[]> hiddenColumns;
@@ -266,7 +267,7 @@ public final class Backfill {
                 }
                 @Nullable Object[] row = Arrays.copyOf(next, columns);
                 hiddenColumns.accept(row);
-                load.add(load.newKey(row), row, TableLoad.NO_LINE);
+                load.add(load.newKey(row), row, writer, TableLoad.NO_LINE);
                 if (capture != null) {
                     capture.inserted(row);
                 }

@@ -10,7 +10,6 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /// REINDEX. An index is built again from the rows under a new storage number, with writes to the table
@@ -48,7 +47,7 @@ public final class IndexRebuilds {
         session.changes().takeOver(List.of(found));
         TableDescriptor table = current(found, session);
         if (table.primary().name().equals(name)) {
-            TableRewrites.rewrite(table, table, Map.of(), session);
+            TableRewrites.rekey(table, table, session);
         } else if (table.secondary().stream().anyMatch(index -> index.name().equals(name))) {
             rebuildSecondary(table, index -> index.name().equals(name), session);
         } else {
@@ -82,7 +81,7 @@ public final class IndexRebuilds {
         }
         IndexDescriptor changed = index.withHashBuckets(buckets);
         if (index.primary()) {
-            TableRewrites.rewrite(table, table.withPrimary(changed), Map.of(), session);
+            TableRewrites.rekey(table, table.withPrimary(changed), session);
         } else {
             rebuildSecondary(table.withIndex(changed), changed::equals, session);
         }

@@ -11,6 +11,7 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.backfill.BuildPlan;
 import io.quorate.sql.exec.backfill.RowMapping;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.row.RowVersions;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,9 +33,30 @@ public final class TableRewrites {
             TableDescriptor after,
             Map<Integer, Expression> using,
             DdlSession session) {
+        rewrite(before, after, using, session.writerId(), session);
+    }
+
+    /// As [#rewrite], for a change of the primary index alone. The rows keep their values and their `xmin`.
+    public static void rekey(TableDescriptor before, TableDescriptor after, DdlSession session) {
+        // This also makes the xmin of the transaction's own rows final, before they are copied.
+        long own = session.writerId();
+        rewrite(
+                before,
+                after,
+                Map.of(),
+                own == RowVersions.NO_WRITER ? own : RowMapping.SAME_WRITER,
+                session);
+    }
+
+    private static void rewrite(
+            TableDescriptor before,
+            TableDescriptor after,
+            Map<Integer, Expression> using,
+            long writer,
+            DdlSession session) {
         SchemaTransaction changes = session.changes();
         TableDescriptor moved = withoutMissingValues(after).withStorage(changes.newId());
-        load(changes.transaction(), before, moved, using, session);
+        load(changes.transaction(), before, moved, using, writer, session);
         changes.put(moved.withStatistics(keptStatistics(before, after, using)));
         changes.storageChanges()
                 .noteTransformed(
@@ -73,7 +95,8 @@ public final class TableRewrites {
                                     change.accept(row);
                                     hiddenColumns.accept(row);
                                     return row;
-                                }),
+                                },
+                                session.writerId()),
                         () -> null);
         changes.put(moved.withStatistics(null));
     }
@@ -90,7 +113,7 @@ public final class TableRewrites {
         SchemaTransaction changes = session.changes();
         changes.empty(withoutMissingValues(table), changes.newId());
         TableDescriptor emptied = Check.present(changes.known().table(table.oid()), "it is locked");
-        load(source, older, emptied, using, session);
+        load(source, older, emptied, using, session.writerId(), session);
         changes.put(emptied.withStatistics(older.statistics()));
     }
 
@@ -105,12 +128,18 @@ public final class TableRewrites {
             TableDescriptor from,
             TableDescriptor to,
             Map<Integer, Expression> using,
+            long writer,
             DdlSession session) {
         new Backfill(session)
                 .runExclusive(
                         source,
-                        RowMapping.ofRewrite(from, to, session.conversion(from, to, using)),
-                        () -> new BuildPlan(from, session.conversionPlan(from, to, using), true));
+                        RowMapping.ofRewrite(from, to, session.conversion(from, to, using), writer),
+                        () ->
+                                new BuildPlan(
+                                        from,
+                                        session.conversionPlan(from, to, using),
+                                        true,
+                                        writer));
         to.exclusions().forEach(index -> Backfill.checkExclusion(to, index, session));
         for (IndexDescriptor index : to.secondary()) {
             // The index of a deferrable constraint takes duplicates. A unique copy finds them, and
@@ -146,6 +175,6 @@ public final class TableRewrites {
 
     /// The rows of a table that is taken over move under hidden row ids. Its columns stay NOT NULL.
     public static void dropPrimaryKey(TableDescriptor table, DdlSession session) {
-        rewrite(table, table.withPrimary(IndexDescriptor.hiddenPrimary(1)), Map.of(), session);
+        rekey(table, table.withPrimary(IndexDescriptor.hiddenPrimary(1)), session);
     }
 }

@@ -114,6 +114,9 @@ public interface DdlSession {
     /// throws what it is refused with.
     SqlType typeOfIndexed(Expression expression, boolean isPredicate, TableDescriptor table);
 
+    /// The transaction's `xid` for the rows of a rewrite; [io.quorate.sql.row.RowVersions#NO_WRITER] before cluster version 5.
+    long writerId();
+
     /// Sets the hidden columns of the table's rows.
     Consumer<@Nullable Object[]> hiddenColumns(TableDescriptor table);
 

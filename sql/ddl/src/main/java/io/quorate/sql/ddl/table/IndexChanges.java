@@ -195,7 +195,7 @@ public final class IndexChanges {
         TableDescriptor table = partition.withColumns(columns, nextId);
         if (index.primary()) {
             refuseSecondPrimaryKey(partition, 0);
-            TableRewrites.rewrite(partition, keyedBy(copy, table), Map.of(), session);
+            TableRewrites.rekey(partition, keyedBy(copy, table), session);
         } else if (isOnline) {
             copy = copy.withState(IndexDescriptor.State.DELETE_ONLY);
             changes.put(
@@ -311,7 +311,7 @@ public final class IndexChanges {
         changes.takeOver(List.of(found));
         TableDescriptor before = current(changes, found);
         IndexDescriptor primary = builder.index(key, 1, before.visibleColumns());
-        TableRewrites.rewrite(before, keyedBy(primary, before), Map.of(), session);
+        TableRewrites.rekey(before, keyedBy(primary, before), session);
     }
 
     private static void refuseSecondPrimaryKey(TableDescriptor table, int position) {
@@ -365,12 +365,11 @@ public final class IndexChanges {
                 existing.asConstraint(name, key.primary())
                         .withDeferral(TableBuilder.deferral(key.deferral()));
         if (key.primary()) {
-            TableRewrites.rewrite(
+            TableRewrites.rekey(
                     table,
                     keyedBy(
                             IndexCollations.asPrimary(index, table, session),
                             table.withoutIndex(index.oid())),
-                    Map.of(),
                     session);
         } else if (index.unique()) {
             changes.put(table.withIndex(index));

@@ -219,7 +219,7 @@ public final class Decoder {
     }
 
     private static long xidOf(LoggedTransaction transaction) {
-        return Types.xid(transaction.start().value());
+        return Types.xid(transaction.id().value());
     }
 
     private @Nullable OutputTable outputOf(ByteSlice encoded, LoggedTransaction transaction) {

@@ -30,7 +30,7 @@ final class Messages {
         ByteWriter out = start('B');
         out.putLong(transaction.commitLsn());
         out.putLong(microsOf(transaction.commit().millis()));
-        out.putInt((int) Types.xid(transaction.start().value()));
+        out.putInt((int) Types.xid(transaction.id().value()));
         return out.intoSlice();
     }
 

@@ -8,6 +8,7 @@ import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.runner.SequenceState;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param hiddenRows the next number for a row without a primary key
 /// @param explain null unless a report is wanted in place of rows
 /// @param route null for a sibling leaf, and before cluster version 4
+/// @param transactionId of a leaf's root; null if it has none yet
 public record ForwardRequest(
         ByteSlice session,
         long schemaVersion,
@@ -31,7 +33,8 @@ public record ForwardRequest(
         Scope scope,
         List<Call> calls,
         PlanReport.@Nullable Format explain,
-        @Added(1) @Nullable Route route) {
+        @Added(1) @Nullable Route route,
+        @Added(2) @Nullable Timestamp transactionId) {
     /// Why the request was sent to this node: the gateway takes it for the leader of the key.
     ///
     /// @param regionVersion of the borders that the gateway knows

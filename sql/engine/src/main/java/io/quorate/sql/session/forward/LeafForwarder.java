@@ -26,6 +26,7 @@ import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.TransactionStarter;
+import io.quorate.sql.session.transaction.WriterId;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions.Fork;
@@ -52,6 +53,7 @@ final class LeafForwarder {
     private final TransactionStarter starter;
     private final DeferredChecks deferred;
     private final CapturedChanges captured;
+    private final WriterId writerId;
     private final SessionSequences sequences;
     private final SchemaLeases leases;
     private final Requests requests;
@@ -71,6 +73,7 @@ final class LeafForwarder {
         starter = session.transactions().starter();
         deferred = session.transactions().deferred();
         captured = session.transactions().captured();
+        writerId = session.transactions().writerId();
     }
 
     /// One after the other, in one leaf on the node that leads their keys.
@@ -78,6 +81,7 @@ final class LeafForwarder {
             Home home, Batch batch, Schema schema, PlanReport.@Nullable Format explain) {
         List<Candidate> statements = batch.statements();
         InternalTransaction root = starter.forLeaves(schema);
+        boolean hasListed = beginStatements(root, statements);
         try (Fork fork = node.leaves().fork(root, rangesOf(statements, schema), false)) {
             ForwardRequest request =
                     requests.of(
@@ -116,14 +120,30 @@ final class LeafForwarder {
             }
             List<ForwardedResult> results = new ArrayList<>(reply.results().size());
             for (ForwardReply.Result result : reply.results()) {
-                results.add(accept(statements.get(results.size()), result, home.node()));
+                results.add(accept(statements.get(results.size()), result, home.node(), schema));
             }
             if (results.size() < statements.size()) {
                 statements.get(results.size()).noteReturned(reply.ending());
             }
             node.count(results.size(), false);
             return results;
+        } finally {
+            writerId.endStatement(root, hasListed);
         }
+    }
+
+    /// Lists the root if the statements write, and assigns its id if they may read the versions of its rows.
+    /// The result is for [WriterId#endStatement].
+    private boolean beginStatements(InternalTransaction root, List<Candidate> statements) {
+        boolean writes = false;
+        for (Candidate statement : statements) {
+            writes |= statement.writes();
+            writerId.beforeReading(root, statement.plan());
+            if (writes && !statement.plan().tablesWithVersions().isEmpty()) {
+                writerId.get(root);
+            }
+        }
+        return writes && writerId.beginWrite();
     }
 
     /// Whether the leaf may take locks under the root's start, which only the root can release.
@@ -155,9 +175,9 @@ final class LeafForwarder {
     List<ForwardedResult> runAtOnce(Batch batch, List<List<Values>> drawn, Schema schema) {
         List<Candidate> statements = batch.statements();
         List<ForwardedResult> results = new ArrayList<>();
-        try (Fork fork =
-                node.leaves()
-                        .fork(starter.forStatement(schema), rangesOf(statements, schema), true)) {
+        InternalTransaction root = starter.forStatement(schema);
+        boolean hasListed = beginStatements(root, statements);
+        try (Fork fork = node.leaves().fork(root, rangesOf(statements, schema), true)) {
             // After an earlier sibling's nextval, currval would be out of date.
             SequenceState before =
                     drawn.stream().allMatch(List::isEmpty)
@@ -186,7 +206,12 @@ final class LeafForwarder {
                         break;
                     }
                     sequences.noteCurrent(reply.sequences());
-                    results.add(accept(statement, reply.results().getFirst(), node.env().node()));
+                    results.add(
+                            accept(
+                                    statement,
+                                    reply.results().getFirst(),
+                                    node.env().node(),
+                                    schema));
                 }
             } finally {
                 replies.subList(results.size(), replies.size()).stream()
@@ -197,6 +222,7 @@ final class LeafForwarder {
             node.count(results.size(), results.isEmpty());
             return results;
         } finally {
+            writerId.endStatement(root, hasListed);
             drawn.subList(results.size(), drawn.size())
                     .reversed()
                     .forEach(unused -> sequences.putBack(unused, schema));
@@ -235,7 +261,15 @@ final class LeafForwarder {
         return replies;
     }
 
-    private ForwardedResult accept(Candidate statement, ForwardReply.Result result, NodeId ranOn) {
+    private ForwardedResult accept(
+            Candidate statement, ForwardReply.Result result, NodeId ranOn, Schema schema) {
+        InternalTransaction root = active.current();
+        if (statement.writes() && root != null && root.hasWrites()) {
+            statement
+                    .tables(schema)
+                    .forEach(table ->
+                            writerId.noteRows(root, Keys.ofIndex(table, table.primary()).start()));
+        }
         deferred.addEncoded(result.checks(), statement.plan().physical().root());
         captured.addEncoded(result.changes());
         return statement.resultOf(result, ranOn);

@@ -83,6 +83,7 @@ final class Requests {
                 explain,
                 home == null
                         ? null
-                        : new ForwardRequest.Route(home.key(), home.region().epoch().version()));
+                        : new ForwardRequest.Route(home.key(), home.region().epoch().version()),
+                session.transactions().writerId().ifAssigned());
     }
 }

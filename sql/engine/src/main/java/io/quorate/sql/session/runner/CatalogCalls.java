@@ -1,5 +1,6 @@
 package io.quorate.sql.session.runner;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
@@ -15,6 +16,7 @@ import io.quorate.sql.system.RelationSizes;
 import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.system.pgcatalog.LargeObjectFamily;
 import io.quorate.sql.type.NetworkTypes;
+import io.quorate.sql.type.Types;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.value.XidSnapshot;
@@ -76,6 +78,8 @@ public final class CatalogCalls {
                 requireSuperuser(function);
                 yield true;
             }
+            case "xid_age" ->
+                    ageOf((Long) Check.present(arguments[0], "it is strict"), transaction);
             case "pg_stat_reset" -> resetUsage(function, _ -> true);
             case "pg_stat_reset_single_table_counters" ->
                     resetUsage(
@@ -151,6 +155,15 @@ public final class CatalogCalls {
         List<Long> running = session.transactions().locks().id().runningAt(at);
         return new XidSnapshot(
                 running.isEmpty() ? at.value() : running.getFirst(), at.value(), running);
+    }
+
+    /// Counts from the transaction's id, or from its start if it has only read.
+    private long ageOf(long xid, InternalTransaction transaction) {
+        Timestamp id =
+                session.transactions().active().readsPast()
+                        ? transaction.readTimestamp()
+                        : session.transactions().writerId().ifWriter(transaction);
+        return Types.xidAge(xid, Types.xid((id == null ? transaction.start() : id).value()));
     }
 
     private String exportSnapshot(Schema schema, InternalTransaction transaction) {

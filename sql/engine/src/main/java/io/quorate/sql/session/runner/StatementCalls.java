@@ -15,7 +15,6 @@ import io.quorate.sql.function.LargeObjectCalls;
 import io.quorate.sql.function.LockCalls;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.Volatility;
-import io.quorate.sql.lock.xid.TransactionId;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.QueryArguments;
 import io.quorate.sql.nested.RoutineHost;
@@ -28,10 +27,12 @@ import io.quorate.sql.session.routine.TsVectorTrigger;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.WriterId;
 import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -189,14 +190,18 @@ record StatementCalls(
 
     @Override
     public @Nullable Long transactionId(boolean onlyWriting) {
-        requireGateway();
-        TransactionId id = transactions().locks().id();
-        if (onlyWriting && !transaction.hasWrites() && !id.isAssigned()) {
-            return null;
+        if (transactions().active().readsPast()) {
+            return onlyWriting ? null : transaction.start().value();
         }
-        return transactions().active().readsPast()
-                ? transaction.start().value()
-                : id.get(transaction, transactions().active().isolation());
+        WriterId writer = transactions().writerId();
+        Timestamp id = onlyWriting ? writer.ifWriter(transaction) : writer.get(transaction);
+        return id == null ? null : id.value();
+    }
+
+    @Override
+    public long writerId(ByteSlice rowPrefix, boolean isFinal) {
+        WriterId writer = transactions().writerId();
+        return (isFinal ? writer.get(transaction) : writer.forRow(transaction, rowPrefix)).value();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.quorate.sql.function.CallContext;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.session.service.Workspaces;
 import io.quorate.sql.session.transaction.TransactionBlock;
+import io.quorate.sql.session.transaction.WriterId;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.InternalTransaction.Nesting;
 import java.util.List;
@@ -41,6 +42,9 @@ public final class StatementContext implements AutoCloseable {
 
     /// Null unless EXPLAIN ANALYZE measures this statement or one around it.
     private @Nullable Meter keyMeter;
+
+    /// Whether this statement has listed its transaction as a writer.
+    private boolean hasListedWriter;
 
     private boolean hidesNestedWrites;
     private boolean firesTriggers = true;
@@ -141,11 +145,17 @@ public final class StatementContext implements AutoCloseable {
 
     StatementContext running(CompiledPlan admitted, boolean canRestart) {
         plan = admitted;
+        writerId().beforeReading(transaction(), admitted);
         if (admitted.physical().writes()) {
+            hasListedWriter = writerId().beginWrite();
             runLocks =
                     new RunLocks(functions.session().transactions(), schema, admitted, canRestart);
         }
         return this;
+    }
+
+    private WriterId writerId() {
+        return functions.session().transactions().writerId();
     }
 
     /// For a statement by which a schema change moves rows.
@@ -193,6 +203,10 @@ public final class StatementContext implements AutoCloseable {
                 && functions.session().transactions().block().level()
                         != TransactionBlock.Level.READING_ROUTINE) {
             transaction().showNestedWrites();
+        }
+        if (plan != null) {
+            writerId().endStatement(transaction(), hasListedWriter);
+            hasListedWriter = false;
         }
         workspaces.close(ownWorkspace);
         ownWorkspace = null;

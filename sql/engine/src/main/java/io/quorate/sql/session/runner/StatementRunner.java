@@ -225,6 +225,7 @@ public final class StatementRunner {
     public <T> T changeSchema(Supplier<T> statement) {
         SchemaTransaction changes = starter.changes();
         transactions.clock().beginStatement();
+        boolean hasListed = transactions.writerId().beginWrite();
         // A statement inside another keeps its catalog, so only the outer one can restart.
         boolean isNested = isChangingSchema;
         T result =
@@ -252,6 +253,7 @@ public final class StatementRunner {
                             }
                         });
         transactions.deferred().removeDropped(changes::known);
+        transactions.writerId().endStatement(changes.transaction(), hasListed);
         return result;
     }
 
@@ -468,6 +470,7 @@ public final class StatementRunner {
             throw changes.restart();
         }
         guard.noteReads(schema, physical.access().scanned());
+        transactions.writerId().beforeReading(context.transaction(), plan);
         return plan.start(context.execution(NO_PARAMETERS));
     }
 

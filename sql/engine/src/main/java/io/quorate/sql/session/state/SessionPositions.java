@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ public final class SessionPositions implements RowPositions, TransactionListener
 
     private final LongSupplier ids;
     private final Runnable requireGateway;
+    private final Predicate<ByteSlice> isOutdated;
     private final Reservation memory;
     private final long bytesMax;
 
@@ -36,7 +38,12 @@ public final class SessionPositions implements RowPositions, TransactionListener
 
     /// @param ids gives numbers that are unique in the cluster
     /// @param requireGateway throws unless the session is a client's own
-    public SessionPositions(LongSupplier ids, MemoryAccount account, Runnable requireGateway) {
+    public SessionPositions(
+            LongSupplier ids,
+            MemoryAccount account,
+            Runnable requireGateway,
+            Predicate<ByteSlice> isOutdated) {
+        this.isOutdated = isOutdated;
         this.ids = ids;
         this.requireGateway = requireGateway;
         memory = account.open("the positions of rows");
@@ -78,6 +85,11 @@ public final class SessionPositions implements RowPositions, TransactionListener
             }
         }
         return null;
+    }
+
+    @Override
+    public boolean isOutdated(ByteSlice tid) {
+        return isOutdated.test(tid);
     }
 
     @Override

@@ -35,7 +35,8 @@ public record SessionTransaction(
         SessionLocks locks,
         SessionChannels channels,
         CapturedChanges captured,
-        SessionClock clock) {
+        SessionClock clock,
+        WriterId writerId) {
     /// @param running pays for deferred checks
     /// @param state pays for savepoints and uncommitted schema changes
     public static SessionTransaction create(
@@ -110,7 +111,8 @@ public record SessionTransaction(
                         locks,
                         channels,
                         captured,
-                        clock);
+                        clock,
+                        new WriterId(active, locks.id()));
         parts.registerUndo(settings);
         return parts;
     }

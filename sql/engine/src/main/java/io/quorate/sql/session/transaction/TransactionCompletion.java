@@ -139,6 +139,7 @@ public final class TransactionCompletion {
                         locks.commit(fence ->
                                 captured.commit(
                                         open,
+                                        locks.id().ifAssigned(),
                                         deadline ->
                                                 commitWithin(
                                                         open,
@@ -158,7 +159,7 @@ public final class TransactionCompletion {
             // Without writes it needs no lease for its id.
             locks.id().end();
         }
-        return locks.id().isAssigned()
+        return locks.id().isListed()
                 ? locks.id().commit(open, limit, noted -> guard.commit(open, noted))
                 : guard.commit(open, limit);
     }

@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.algebra.Exprs;
@@ -54,6 +55,7 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.plan.ConversionPlan;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.routine.SessionRoutines;
@@ -67,6 +69,7 @@ import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -349,6 +352,13 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     private ExecutionContext context(Schema schema) {
         return runner.child(parent, schema).execution(new Object[0]);
+    }
+
+    @Override
+    public long writerId() {
+        return ClusterFeature.WRITER_IDS.isActive(services.env())
+                ? Types.xid(transactions.writerId().get(changes().transaction()).value())
+                : RowVersions.NO_WRITER;
     }
 
     @Override

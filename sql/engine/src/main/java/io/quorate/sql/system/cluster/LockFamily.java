@@ -46,7 +46,7 @@ public final class LockFamily {
         Map<Integer, Long> xids = new HashMap<>();
         for (LockListing.Running running : listing.transactions()) {
             if (!running.start().equals(Timestamp.ZERO)) {
-                xids.put(running.session(), Types.xid(running.start().value()));
+                xids.put(running.session(), Types.xid(listing.idOf(running.start()).value()));
             }
         }
         return xids;
@@ -84,11 +84,13 @@ public final class LockFamily {
         for (LockListing.Running running : listing.transactions()) {
             if (!running.start().equals(Timestamp.ZERO)) {
                 describe(
-                        running.start(),
+                        listing.idOf(running.start()),
                         row(rows, running.session(), TableLockMode.EXCLUSIVE, true));
             }
             for (Timestamp holder : running.waitsFor()) {
-                describe(holder, row(rows, running.session(), TableLockMode.SHARE, false));
+                describe(
+                        listing.idOf(holder),
+                        row(rows, running.session(), TableLockMode.SHARE, false));
             }
         }
     }

@@ -19,7 +19,8 @@ final class SessionPositionsTest {
         return new SessionPositions(
                 new AtomicLong(16_384)::getAndIncrement,
                 new MemoryAccount(new MemoryPool("session state", bytes, null)),
-                () -> {});
+                () -> {},
+                _ -> false);
     }
 
     private static ByteSlice row(int number) {

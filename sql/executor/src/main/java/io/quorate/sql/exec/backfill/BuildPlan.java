@@ -16,6 +16,7 @@ import io.quorate.sql.plan.ConversionPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Pushdown;
 import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -26,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// A [RowMapping] as expressions, for the tasks of other nodes. It carries its descriptors, which may be uncommitted.
 ///
 /// @param conversion for an index build it has only hidden columns
-public record BuildPlan(TableDescriptor source, ConversionPlan conversion, boolean isRewrite) {
+/// @param writer see [RowMapping]
+public record BuildPlan(
+        TableDescriptor source, ConversionPlan conversion, boolean isRewrite, long writer) {
     /// For the entries of the table's secondary indexes.
     public static BuildPlan ofIndexes(
             TableDescriptor table, List<PlanNode.GeneratedColumn> generated) {
@@ -35,7 +38,11 @@ public record BuildPlan(TableDescriptor source, ConversionPlan conversion, boole
                         .filter(each ->
                                 each.hidden() && RowMapping.isIndexed(table, each.position()))
                         .toList();
-        return new BuildPlan(table, new ConversionPlan(table, List.of(), needed, List.of()), false);
+        return new BuildPlan(
+                table,
+                new ConversionPlan(table, List.of(), needed, List.of()),
+                false,
+                RowVersions.NO_WRITER);
     }
 
     /// Whether every node computes the same rows from it, without a session.
@@ -62,7 +69,7 @@ public record BuildPlan(TableDescriptor source, ConversionPlan conversion, boole
     RowMapping mapping(ExecutionContext context) {
         if (isRewrite) {
             return RowMapping.ofRewrite(
-                    source, conversion.after(), new RowConversion(conversion).in(context));
+                    source, conversion.after(), new RowConversion(conversion).in(context), writer);
         }
         BitSet inputs = new BitSet();
         conversion.generated().forEach(each -> each.inputs().forEach(inputs::set));
@@ -89,6 +96,9 @@ public record BuildPlan(TableDescriptor source, ConversionPlan conversion, boole
             out.putString(check.name());
         }
         out.putBoolean(isRewrite);
+        if (writer != RowVersions.NO_WRITER) {
+            out.putVarLong(writer);
+        }
         return out.intoSlice();
     }
 
@@ -116,6 +126,9 @@ public record BuildPlan(TableDescriptor source, ConversionPlan conversion, boole
                             Scalar.of(condition)));
         }
         return new BuildPlan(
-                source, new ConversionPlan(target, columns, generated, checks), in.getBoolean());
+                source,
+                new ConversionPlan(target, columns, generated, checks),
+                in.getBoolean(),
+                in.remaining() > 0 ? in.getVarLong() : RowVersions.NO_WRITER);
     }
 }

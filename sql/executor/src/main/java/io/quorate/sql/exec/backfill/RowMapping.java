@@ -7,6 +7,7 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.row.TableRows;
 import java.util.BitSet;
 import java.util.function.Consumer;
@@ -19,11 +20,16 @@ import org.jspecify.annotations.Nullable;
 /// @param target its secondary indexes are those to fill
 /// @param isRewrite whether the target's rows are written too; otherwise they are the source's
 /// @param convert gives the target's row with its hidden columns, and may reuse its argument
+/// @param writer the `xmin` of rewritten rows, or [#SAME_WRITER]
 public record RowMapping(
         TableRows source,
         TableRows target,
         boolean isRewrite,
-        UnaryOperator<@Nullable Object[]> convert) {
+        UnaryOperator<@Nullable Object[]> convert,
+        long writer) {
+    /// Each row keeps its `xmin`.
+    public static final long SAME_WRITER = 1;
+
     /// For the entries of the table's secondary indexes.
     ///
     /// @param inputs the positions that `hiddenColumns` reads; null if unknown
@@ -42,14 +48,16 @@ public record RowMapping(
                 row -> {
                     hiddenColumns.accept(row);
                     return row;
-                });
+                },
+                RowVersions.NO_WRITER);
     }
 
     public static RowMapping ofRewrite(
             TableDescriptor before,
             TableDescriptor after,
-            UnaryOperator<@Nullable Object[]> convert) {
-        return new RowMapping(new TableRows(before), new TableRows(after), true, convert);
+            UnaryOperator<@Nullable Object[]> convert,
+            long writer) {
+        return new RowMapping(new TableRows(before), new TableRows(after), true, convert, writer);
     }
 
     static boolean isIndexed(TableDescriptor table, int position) {
@@ -79,6 +87,7 @@ public record RowMapping(
             load.add(
                     keepsKey ? target.rowKeyOf(source.referenceOf(stored.key())) : load.newKey(row),
                     row,
+                    writer == SAME_WRITER ? RowVersions.writerOf(stored.value()) : writer,
                     TableLoad.NO_LINE);
         } else {
             load.addEntries(stored.key(), row, TableLoad.NO_LINE);

@@ -22,7 +22,7 @@ public final class LoadingInsert {
                 @Nullable Object[] row = writer.own(given);
                 writer.check(row);
                 ByteSlice key = load.newKey(row);
-                load.add(key, row, line);
+                load.add(key, row, writer.writerId(true), line);
                 writer.noteInserted(key, row);
             }
         } finally {

@@ -298,22 +298,26 @@ final class RowWriter implements TableWriter {
 
     /// Encodes a row that is being written, and sets its system columns for RETURNING.
     private ByteSlice newVersion(ByteSlice key, @Nullable Object[] row) {
-        boolean storesWriter =
-                ClusterFeature.ROW_WRITERS.isActiveAt(frame.context().clusterVersion());
-        if (!storesWriter && rows.reads(VersionColumn.XMIN)) {
-            throw ClusterFeature.ROW_WRITERS.refusal();
-        }
-        ByteSlice value = storesWriter ? rows.rowValue(row, writerId()) : rows.rowValue(row);
+        ByteSlice value = rows.rowValue(row, writerId(rows.readsSystemColumns()));
         rows.setSystemColumns(key, value, row);
         return value;
     }
 
-    private long writerId() {
+    /// The `xid` to store in a new version.
+    ///
+    /// @param isFinal see [io.quorate.sql.function.CallContext#writerId]
+    long writerId(boolean isFinal) {
+        if (!ClusterFeature.ROW_WRITERS.isActiveAt(frame.context().clusterVersion())) {
+            if (rows.reads(VersionColumn.XMIN)) {
+                throw ClusterFeature.ROW_WRITERS.refusal();
+            }
+            return RowVersions.NO_WRITER;
+        }
         if (transaction.startedAt() == null) {
             // The write needs a snapshot too. In this order, one timestamp serves as both.
             transaction.readTimestamp();
         }
-        return Types.xid(transaction.start().value());
+        return Types.xid(frame.context().call().writerId(rows.rowPrefix(), isFinal));
     }
 
     /// A function of the statement may have taken the key since it was found absent.

@@ -406,7 +406,13 @@ public final class UpsertOperator extends ChangeOperator {
         }
         int width = table.columns().size();
         @Nullable Object[] longer = Arrays.copyOf(row, width + 1);
-        longer[width] = isUpdated ? Types.xid(transaction.start().value()) : 0L;
+        longer[width] =
+                isUpdated
+                        ? Types.xid(
+                                frame().context()
+                                        .call()
+                                        .writerId(node.table().rows().rowPrefix(), false))
+                        : 0L;
         return longer;
     }
 

@@ -79,9 +79,10 @@ public final class TableLoad {
 
     /// Adds a row, whose hidden columns are computed, with its entries. Call [#endRow] next.
     ///
+    /// @param writer its `xmin`
     /// @param line where it came from, for errors
-    public void add(ByteSlice key, @Nullable Object[] row, long line) {
-        ByteSlice value = rows.rowValue(row, valueBuffer, columnBuffer);
+    public void add(ByteSlice key, @Nullable Object[] row, long writer, long line) {
+        ByteSlice value = rows.rowValue(row, writer, valueBuffer, columnBuffer);
         rowBytes += (long) key.length() + value.length();
         int order = lastKey == null ? -1 : key.compareTo(lastKey);
         if (order == 0) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -148,6 +149,16 @@ final class SeveralChanges extends ForwardingTransaction<InternalTransaction> {
     @Override
     public void checkInserts() {
         transaction.checkInserts();
+    }
+
+    @Override
+    public boolean hasReadPastStart() {
+        return transaction.hasReadPastStart();
+    }
+
+    @Override
+    public void mapWrittenValues(BinaryOperator<ByteSlice> mapping) {
+        transaction.mapWrittenValues(mapping);
     }
 
     @Override

@@ -134,6 +134,7 @@ public final class CapturedChanges {
             Head head =
                     new Head(
                             own.start(),
+                            own.start(),
                             1,
                             alone.chunks,
                             Check.present(alone.tail, "it has an entry").toSlice());
@@ -225,15 +226,22 @@ public final class CapturedChanges {
 
     /// Commits the transaction with its head.
     ///
+    /// @param id of the transaction; null if it never asked for one
     /// @param commit is given the latest timestamp at which it may commit, and returns that of the commit
-    public void commit(InternalTransaction open, UnaryOperator<Timestamp> commit) {
+    public void commit(
+            InternalTransaction open, @Nullable Timestamp id, UnaryOperator<Timestamp> commit) {
         if (tail == null) {
             var _ = commit.apply(Timestamp.MAX);
         } else {
             log.commit(
                     open,
                     database,
-                    new Head(open.start(), changes, chunks, tail.toSlice()),
+                    new Head(
+                            open.start(),
+                            id != null && log.storesIds() ? id : open.start(),
+                            changes,
+                            chunks,
+                            tail.toSlice()),
                     commit);
         }
     }

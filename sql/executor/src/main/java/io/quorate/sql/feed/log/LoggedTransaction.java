@@ -51,6 +51,10 @@ public final class LoggedTransaction {
         return head.start();
     }
 
+    public Timestamp id() {
+        return head.id();
+    }
+
     public Timestamp commit() {
         return commit;
     }

@@ -47,6 +47,7 @@ public final class UnsignedFunctions {
         registry.function("pg_current_xact_id_if_assigned", (c, a) -> c.transactionId(true));
         registry.function(
                 "pg_current_snapshot", (c, a) -> c.catalog().describe("pg_current_snapshot", a));
+        registry.function("xid_age", (c, a) -> c.catalog().describe("xid_age", a));
         registry.function("pg_snapshot_xmin", (c, a) -> snapshotAt(a, 0).xmin());
         registry.function("pg_snapshot_xmax", (c, a) -> snapshotAt(a, 0).xmax());
         registry.function("pg_snapshot_xip", (c, a) -> snapshotAt(a, 0).running().iterator());

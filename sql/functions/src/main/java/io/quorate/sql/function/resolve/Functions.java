@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The functions, aggregates and window functions, and which of them a call means. Immutable.
 public final class Functions {
+    private static final int AGE_OF_XID = 1181;
     private static final int PG_SIZE_PRETTY_OF_NUMERIC = 3166;
 
     private final Map<Integer, Routine> byOid;
@@ -107,7 +108,7 @@ public final class Functions {
     /// Whether the function joined others of its name after release 0.2.0. It loses a tie, because stored
     /// definitions are resolved again, and a call that had one meaning must not become ambiguous.
     private static boolean isLaterOverload(int oid) {
-        return oid == PG_SIZE_PRETTY_OF_NUMERIC;
+        return oid == PG_SIZE_PRETTY_OF_NUMERIC || oid == AGE_OF_XID;
     }
 
     public Operators operators() {

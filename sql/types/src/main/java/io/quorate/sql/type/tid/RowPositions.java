@@ -24,6 +24,11 @@ public interface RowPositions {
     /// Null unless the position was assigned here and is still kept.
     @Nullable ByteSlice rowAt(Position position);
 
+    /// Whether no table stores its rows where this row was.
+    default boolean isOutdated(ByteSlice tid) {
+        return false;
+    }
+
     record Position(long block, int offset) {
         public static final int OFFSET_MAX = 0xffff;
 

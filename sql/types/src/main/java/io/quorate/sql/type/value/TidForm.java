@@ -140,6 +140,7 @@ final class TidForm extends ValueForm<ByteSlice> {
                     .withHint(
                             "Read ctid again in this transaction, or use ctid::bytea, which any session accepts.");
         }
+        Tids.requireCurrent(row, session.positions());
         return row;
     }
 

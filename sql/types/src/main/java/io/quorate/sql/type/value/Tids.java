@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.tid.RowPositions;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
@@ -70,6 +71,18 @@ public final class Tids {
                             "comparing ctid with a page and an offset is not supported")
                     .withDetail("Rows are not stored in pages: ctid is the key of a row.")
                     .withHint("Read the table whole, or in ranges of its primary key.");
+        }
+    }
+
+    /// Throws 55000 for the `tid` of a row whose table has since been rewritten, truncated or dropped.
+    public static void requireCurrent(ByteSlice tid, RowPositions positions) {
+        if (!isPosition(tid) && positions.isOutdated(tid)) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "a saved ctid is from before its table was rewritten, truncated or dropped")
+                    .withDetail(
+                            "Adding, dropping or rebuilding a primary key changes the ctid of every row.")
+                    .withHint("Read ctid again after the schema change.");
         }
     }
 
