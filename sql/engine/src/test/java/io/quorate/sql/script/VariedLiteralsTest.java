@@ -161,10 +161,11 @@ final class VariedLiteralsTest {
         }
 
         private List<String> outcome(String sql, boolean isCached) {
-            // A session with other planner settings does not use the cache.
+            // A session with other planner settings does not use the plan cache.
             Statements.run(
                     session,
-                    "BEGIN; SET LOCAL distributed_queries = " + (isCached ? "auto" : "off"));
+                    "BEGIN; DISCARD SEQUENCES; SET LOCAL distributed_queries = "
+                            + (isCached ? "auto" : "off"));
             List<String> lines = new ArrayList<>(Statements.answer(session, sql));
             assertThat(lines)
                     .as(sql)
