@@ -160,7 +160,8 @@ final class Memberships {
         }
     }
 
-    /// Stores a member after a REVOKE. If it has lost its admin option, CASCADE also revokes the grants in its name.
+    /// Stores a member after a REVOKE. If it has lost its admin option, the grants in its name remain, as in PostgreSQL 15.
+    /// CASCADE revokes those that have the INHERIT or SET option of later versions, as those versions do.
     private static void revoke(
             RoleDescriptor group,
             RoleDescriptor before,
@@ -175,16 +176,17 @@ final class Memberships {
             return;
         }
         Predicate<Membership> depends = grantsOf(group, after.oid());
-        for (RoleDescriptor holder : holders(depends, changes)) {
-            if (!cascade) {
-                session.warn(
-                        "2BP01",
-                        "memberships in role \"%s\" that role \"%s\" granted remain"
-                                .formatted(group.name(), after.name()));
-                return;
-            }
+        Predicate<Membership> cascades =
+                depends.and(each -> cascade && (each.inherit() != null || !each.maySet()));
+        for (RoleDescriptor holder : holders(cascades, changes)) {
             RoleDescriptor current = RoleDirectory.require(changes.known(), holder.name());
-            revoke(group, current, without(current, depends), true, session);
+            revoke(group, current, without(current, cascades), true, session);
+        }
+        if (!holders(depends, changes).isEmpty()) {
+            session.warn(
+                    "2BP01",
+                    "memberships in role \"%s\" that role \"%s\" granted remain"
+                            .formatted(group.name(), after.name()));
         }
     }
 
