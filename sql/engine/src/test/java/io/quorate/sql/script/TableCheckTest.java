@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
@@ -202,6 +203,28 @@ final class TableCheckTest {
         assertThat(checkWith("c", range))
                 .contains("ERROR XX001", "exclusion constraint \"t_r_excl\" is violated")
                 .contains("Key (r)=([1,5)) conflicts with key (r)=([4,6)).");
+    }
+
+    @Test
+    void findsValuesThatExceedTheirColumnsUntilThoseAreWidened() {
+        Statements.run(
+                session,
+                """
+                DROP TABLE t;
+                CREATE TABLE t (id text PRIMARY KEY, v varchar(2), n numeric(3, 1));
+                INSERT INTO t VALUES ('a', 'ab', 1), ('b', NULL, 'NaN')
+                """);
+        assertConsistent();
+        Object fitting = TypeText.decode(SqlType.NUMERIC, "1.5", SessionFormat.DEFAULT);
+        Object finer = TypeText.decode(SqlType.NUMERIC, "1.55", SessionFormat.DEFAULT);
+        assertThat(checkWith("c", "ab", finer))
+                .contains("XX001", "\"n\" does not fit its type numeric(3,1)");
+        Object[] row = {"c", "unknown", fitting};
+        write(raw -> raw.put(rows().rowKey(row), rows().rowValue(row)));
+        assertThat(answer(CHECK)).contains("XX001", "\"v\" does not fit", "(id)=(c)");
+        Statements.run(session, "ALTER TABLE t ALTER v TYPE varchar");
+        assertConsistent();
+        assertThat(answer("SELECT v FROM t WHERE id = 'c'")).endsWith("unknown");
     }
 
     /// The result of the check while `t` has one more row, with all its index entries.

@@ -3,12 +3,14 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Securable;
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TableDraft;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
@@ -17,6 +19,7 @@ import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
+import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -25,6 +28,7 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement.Like;
+import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,9 @@ public final class LikeClause {
     private final Like clause;
     private final Relation source;
     private final Schema schema;
+
+    /// The outputs of the query of a view or materialized view; empty for any other source.
+    private final List<OutputColumn> outputs;
 
     public LikeClause(Like clause, Schema schema, DdlSession session) {
         this.clause = clause;
@@ -59,6 +66,22 @@ public final class LikeClause {
                             "relation \"" + String.join(".", name.parts()) + "\" does not exist")
                     .withPosition(name.position());
         }
+        StoredQuery query =
+                switch (found) {
+                    case ViewDescriptor view -> view.query();
+                    case TableDescriptor table when table.query() != null ->
+                            table.query().definition();
+                    case null, default -> null;
+                };
+        outputs = query == null ? List.of() : session.definitions().query(query).columns();
+    }
+
+    /// Returns a column's type without a modifier that its query does not guarantee. Releases before 0.4.0 stored that of one
+    /// branch for CASE and COALESCE.
+    private SqlType typeOf(RelationColumn column, int index) {
+        return index < outputs.size() && outputs.get(index).type().typmod() < 0
+                ? column.type().withTypmod(-1)
+                : column.type();
     }
 
     private static TableDescriptor asTable(TypeDescriptor.CompositeType type, Schema schema) {
@@ -87,13 +110,14 @@ public final class LikeClause {
     }
 
     public void copyTo(TableBuilder builder) {
+        int position = 0;
         if (!(source instanceof TableDescriptor table)) {
             for (RelationColumn column : source.columns()) {
                 builder.copiedColumn(
                         new ColumnDescriptor(
                                         0,
                                         column.name(),
-                                        column.type(),
+                                        typeOf(column, position++),
                                         column.notNull(),
                                         null,
                                         Identity.NONE,
@@ -104,7 +128,10 @@ public final class LikeClause {
             return;
         }
         for (ColumnDescriptor column : table.visibleColumns()) {
-            copyColumn(table, column, builder);
+            copyColumn(
+                    table,
+                    outputs.isEmpty() ? column : column.withType(typeOf(column, position++)),
+                    builder);
         }
         if (includes("CONSTRAINTS")) {
             for (CheckDescriptor check : table.checks()) {
