@@ -32,7 +32,6 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.bind.scope.Scope;
-import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
@@ -138,22 +137,10 @@ public final class Binder {
             BindContext context,
             Supplier<ParameterTypes> parameters,
             OpenLiterals literals) {
-        try {
-            Binding plain = new Binding(functions, context, parameters.get(), literals);
-            Bound bound = bindWhole(statement, plain);
-            if (!plain.mayLackSystemColumn()) {
-                return bound;
-            }
-        } catch (QuorateException error) {
-            // Looking for system columns first would cost every statement.
-            if (error.code() != ErrorCode.UNDEFINED_COLUMN
-                    || SystemColumns.namedBy(statement).isEmpty()) {
-                throw error;
-            }
-        }
-        Binding binding = new Binding(functions, context, parameters.get(), literals);
-        binding.expose(SystemColumns.namedBy(statement));
-        return bindWhole(statement, binding);
+        return SystemColumnExposure.bind(
+                statement,
+                () -> new Binding(functions, context, parameters.get(), literals),
+                binding -> bindWhole(statement, binding));
     }
 
     /// Binds a statement that the system has built, perhaps around stored expressions, as when it validates a constraint.

@@ -1,5 +1,6 @@
 package io.quorate.sql.bind;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
@@ -172,6 +173,24 @@ public final class BodyBinder {
 
     /// @param stored null unless the tree is that of a bound statement
     private Resolved resolve(Statement tree, @Nullable StoredQuery stored) {
+        if (stored != null) {
+            Binding binding = recordingBinding();
+            return resolved(binding, bind(tree, binding.ofBody(stored)));
+        }
+        return SystemColumnExposure.bind(
+                tree,
+                this::recordingBinding,
+                binding ->
+                        resolved(
+                                binding,
+                                binding.asNewDefinition(() -> Binder.bindWhole(tree, binding))));
+    }
+
+    private static Resolved resolved(Binding binding, Binder.Bound bound) {
+        return new Resolved(Check.present(binding.resolution(), "the binding records"), bound);
+    }
+
+    private Binding recordingBinding() {
         Variables parameters = new ParameterVariables(typed(), new Object[0]);
         Binding binding =
                 new Binding(
@@ -179,13 +198,8 @@ public final class BodyBinder {
                         context,
                         ParameterTypes.of(parameters, new ArrayList<>()),
                         OpenLiterals.none());
-        Resolution resolution = new Resolution();
-        binding.recordIn(resolution);
-        return new Resolved(
-                resolution,
-                stored == null
-                        ? binding.asNewDefinition(() -> bind(tree, binding))
-                        : bind(tree, binding.ofBody(stored)));
+        binding.recordIn(new Resolution());
+        return binding;
     }
 
     static Binder.Bound bind(Statement tree, Binding binding) {

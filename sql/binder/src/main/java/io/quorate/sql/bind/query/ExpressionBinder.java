@@ -365,8 +365,8 @@ public final class ExpressionBinder {
             }
             throw undefined(parts, position);
         }
-        if (parts.size() == 1 && scope.closure().outer() != null) {
-            binding.noteNameInSubquery(column.name());
+        if (parts.size() == 1) {
+            binding.noteBareName(column, scope.closure().outer() != null);
         }
         binding.record(found -> found.columns(reference, List.of(column.resolved())));
         binding.declare(reference, column.declared());

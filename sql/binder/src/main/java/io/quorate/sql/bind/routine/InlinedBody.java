@@ -74,6 +74,10 @@ final class InlinedBody {
                             query,
                             caller);
             T bound = body.routine.result().domain() == 0 ? binder.apply(body) : null;
+            if (body.binding.mayLackSystemColumn()) {
+                // Only a call binds the body with system columns.
+                return null;
+            }
             return body.binding.literals().typed().stream()
                             .allMatch(literal -> literal.isFixed(context.format().names()))
                     ? bound

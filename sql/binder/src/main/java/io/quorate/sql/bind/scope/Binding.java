@@ -18,12 +18,14 @@ import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.nested.Variables;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.With;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.stored.BuiltInNames;
 import io.quorate.sql.stored.Resolution;
 import java.util.EnumSet;
@@ -232,11 +234,41 @@ public final class Binding {
         systemColumns.addAll(columns);
     }
 
-    /// Notes a bare name in a subquery. It may have been found further out, where a system column would come first.
-    public void noteNameInSubquery(String name) {
-        mayLackSystemColumn |=
-                Stream.of(VersionColumn.values())
-                        .anyMatch(column -> column.descriptor().name().equals(name));
+    /// Notes what an unqualified name was found to mean. If a system column has that name, the statement may be comparing the
+    /// two: the value has that column's type, or the statement also refers to it with a qualifier or by number. The system
+    /// column then comes first, as in PostgreSQL. A variable in the outermost block of a quoted body keeps its name
+    /// regardless, as it has in all releases.
+    public void noteBareName(Scope.Column found, boolean isInSubquery) {
+        if (!isInSubquery && !bindsNewDefinition && systemColumns.isEmpty()) {
+            return;
+        }
+        for (VersionColumn column : VersionColumn.values()) {
+            if (column.descriptor().name().equals(found.name())
+                    && !systemColumns.contains(column)) {
+                mayLackSystemColumn |=
+                        found.expr().type().sameTypeAs(column.descriptor().type())
+                                || namesQualified(found.name())
+                                || namesByNumber(found.name());
+            }
+        }
+    }
+
+    /// Whether the statement has a `$n` for the routine's parameter of that name. Walks the syntax tree.
+    private boolean namesByNumber(String name) {
+        Variables variables = parameters.variables();
+        if (root == null || variables == null) {
+            return false;
+        }
+        Variables.Variable named = variables.find(List.of(name), false);
+        boolean[] found = new boolean[1];
+        Trees.walk(
+                root,
+                node ->
+                        found[0] |=
+                                named != null
+                                        && node instanceof Expression.Parameter numbered
+                                        && named.equals(variables.find(numbered.number())));
+        return found[0];
     }
 
     public boolean mayLackSystemColumn() {

@@ -4,7 +4,7 @@ import io.quorate.sql.type.SqlType;
 import org.jspecify.annotations.Nullable;
 
 /// The system columns that are derived from a stored row. A statement that names one is bound against descriptors that have it as a
-/// hidden column. No stored descriptor does.
+/// hidden column. No stored descriptor does. They are in the order of their releases.
 public enum VersionColumn {
     CTID(-1, "ctid", SqlType.TID),
     XMIN(-2, "xmin", SqlType.XID);
