@@ -141,6 +141,7 @@ public final class CatalogVersions {
         required.addIf(!table.rowSecurity().equals(RowSecurity.NONE), ClusterFeature.ROW_SECURITY);
         required.addIf(
                 !table.disabledForeignKeys().isEmpty(), ClusterFeature.DISABLED_FOREIGN_KEYS);
+        required.addIf(table.rowsChangedIn() != 0, ClusterFeature.ROWS_CHANGED_WITH_SCHEMA);
         TablePlacement placement = table.placement();
         required.addIf(
                 placement.colocate() != null || placement.colocationGroup() != null,
