@@ -21,7 +21,7 @@ class ObjectFormatTest {
         "ROLE, 3452225386",
         "SCHEMA, 4082985100",
         "TYPE, 1215094862",
-        "TABLE, 2033301221",
+        "TABLE, 3405980660",
         "SEQUENCE, 3741695771",
         "VIEW, 799788100",
         "ROUTINE, 2374493605",
