@@ -148,7 +148,7 @@ final class SnapshotSchema {
         return older.validIndexes().containsAll(newer.validIndexes())
                 && older.inheritance().parents().equals(newer.inheritance().parents())
                 && Objects.equals(older.inheritance().bound(), newer.inheritance().bound())
-                && Objects.equals(older.partitioning(), newer.partitioning());
+                && !older.hasPartitionKey();
     }
 
     /// A bulk load writes keys before its table is committed.
