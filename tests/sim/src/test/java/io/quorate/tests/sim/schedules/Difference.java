@@ -5,23 +5,19 @@ import io.quorate.tests.sim.schedules.Schedule.Kind;
 import io.quorate.tests.sim.schedules.Schedule.Settings;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The stated differences from PostgreSQL. None accepts a history: each replaces the statements that it covers, and
 /// PostgreSQL must still reproduce all other answers and the final rows. They apply cumulatively, in this order.
 enum Difference {
     /// Above READ COMMITTED and in optimistic mode, a writer may get 40001 beside another writer, and any transaction beside DDL.
+    /// In any mode, so may the second writer of a large object, which gets an internal error in PostgreSQL.
     SERIALIZATION_FAILURE {
         @Override
         History remove(History history, Oracle oracle) {
             return history.replace(
-                    event ->
-                            event.failedWith("40001")
-                                    && !history.settings(event).equals(Settings.DEFAULT)
-                                    && (meetsDdl(history, event)
-                                            || (history.transactionOf(event).stream()
-                                                            .anyMatch(Difference::writes)
-                                                    && history.concurrentWith(event)
-                                                            .anyMatch(Difference::writes))),
+                    event -> event.failedWith("40001") && mayFailToSerialize(history, event),
                     Difference::forcedFailure);
         }
     },
@@ -153,16 +149,13 @@ enum Difference {
         }
     },
 
-    /// A query and a schema change do not wait for each other.
+    /// A schema change and the queries before a transaction's first write do not wait for each other. If the change replaces
+    /// the rows that they have read, the transaction must not commit a write.
     QUERY_BESIDE_DDL {
         @Override
         History remove(History history, Oracle oracle) {
-            return history.replace(
-                    event ->
-                            event.step().kind() == Kind.QUERY
-                                    && !event.failed()
-                                    && meetsDdl(history, event),
-                    Difference::skipped);
+            return history.replace(event -> locksTooLate(history, event), Difference::forcedFailure)
+                    .replace(event -> mayIgnoreDdl(history, event), Difference::skipped);
         }
     },
 
@@ -193,19 +186,6 @@ enum Difference {
                         List<Event> own = history.transactionOf(event);
                         return event.during(event.start(), own.get(own.indexOf(event) + 1).end());
                     });
-        }
-    },
-
-    /// A write does not wait for a schema change of a table that it only reads, and sees the old rows.
-    SOURCE_BESIDE_DDL {
-        @Override
-        History remove(History history, Oracle oracle) {
-            return history.replace(
-                    event ->
-                            event.step().kind() == Kind.DDL
-                                    && history.concurrentWith(event)
-                                            .anyMatch(Difference::writesFromSource),
-                    Difference::asRowChange);
         }
     },
 
@@ -240,6 +220,16 @@ enum Difference {
         }
     };
 
+    private static final Pattern REPLACES_ROWS =
+            Pattern.compile("TRUNCATE|DROP TABLE|RENAME|DETACH| TYPE |VIEW|random");
+    private static final Pattern KEEPS_ROWS =
+            Pattern.compile(" ADD |DROP (CONSTRAINT|INDEX|TRIGGER)|PARTITION OF|FUNCTION");
+    private static final Pattern EDITS_LARGE_OBJECT = Pattern.compile("lo_put|lowrite|lo_truncate");
+
+    /// Statements that may wait, but neither change nor lock a row.
+    private static final Pattern LEAVES_ROWS =
+            Pattern.compile("^(LOCK|SELECT (1 FROM pg_advisory|nextval|lo_lseek))");
+
     /// The history without this difference; an equal one if it does not apply.
     abstract History remove(History history, Oracle oracle);
 
@@ -247,8 +237,75 @@ enum Difference {
         return event.step().kind() == Kind.WRITE || event.step().kind() == Kind.DDL;
     }
 
+    private static boolean writesRows(Event event) {
+        return writes(event) && !event.matches(LEAVES_ROWS);
+    }
+
+    private static boolean commitsWrite(History history, Event event) {
+        return history.transactionOf(event).stream()
+                .anyMatch(own -> writesRows(own) && !history.isUndone(own));
+    }
+
+    private static boolean mayFailToSerialize(History history, Event event) {
+        if (history.settings(event).equals(Settings.DEFAULT)) {
+            return event.matches(EDITS_LARGE_OBJECT)
+                    && history.concurrentWith(event)
+                            .anyMatch(other ->
+                                    other.matches(EDITS_LARGE_OBJECT) && !history.isUndone(other));
+        }
+        return meetsDdl(history, event)
+                || (history.transactionOf(event).stream().anyMatch(Difference::writes)
+                        && history.concurrentWith(event).anyMatch(Difference::writes));
+    }
+
+    /// Whether it failed because a migration came between a query and the first write, which locks the query's tables.
+    private static boolean locksTooLate(History history, Event event) {
+        if (event.failedWith("40P01")) {
+            return history.has(other ->
+                    other.isRunningAt(event.end())
+                            && followsUnlockedQuery(history, other)
+                            && meetsDdl(history, other));
+        }
+        return event.failedWith("40001")
+                && followsUnlockedQuery(history, event)
+                && concurrentDdl(history, event)
+                        .filter(history::commits)
+                        .flatMap(ddl -> history.transactionOf(ddl).stream())
+                        .anyMatch(other ->
+                                other.matches(REPLACES_ROWS) || other.step().kind() == Kind.WRITE);
+    }
+
+    private static boolean mayIgnoreDdl(History history, Event event) {
+        return event.step().kind() == Kind.QUERY
+                && !event.failed()
+                && precedesWrites(history, event)
+                && concurrentDdl(history, event)
+                        .anyMatch(ddl ->
+                                ddl.matches(KEEPS_ROWS)
+                                        || !history.commits(ddl)
+                                        || !commitsWrite(history, event));
+    }
+
+    /// Whether it is the first write of a transaction that has run a query.
+    private static boolean followsUnlockedQuery(History history, Event event) {
+        return writes(event)
+                && precedesWrites(history, event)
+                && history.before(event).anyMatch(own -> own.step().kind() == Kind.QUERY);
+    }
+
+    /// Whether the transaction has no earlier write, other than those that it has rolled back to a savepoint.
+    private static boolean precedesWrites(History history, Event event) {
+        History past =
+                new History(history.sessions(), history.before(event).toList(), history.rows());
+        return !past.has(own -> writesRows(own) && !past.isUndone(own));
+    }
+
     private static boolean meetsDdl(History history, Event event) {
-        return history.concurrentWith(event).anyMatch(other -> other.step().kind() == Kind.DDL);
+        return concurrentDdl(history, event).findAny().isPresent();
+    }
+
+    private static Stream<Event> concurrentDdl(History history, Event event) {
+        return history.concurrentWith(event).filter(other -> other.step().kind() == Kind.DDL);
     }
 
     /// Whether PostgreSQL gives the same error after only those transactions that had ended.
@@ -264,32 +321,6 @@ enum Difference {
                 .has(theirs ->
                         theirs.step().equals(event.step())
                                 && theirs.answer().equals(event.answer()));
-    }
-
-    /// Whether it is a write with a subquery, a function call or a join.
-    private static boolean writesFromSource(Event event) {
-        return event.step().kind() == Kind.WRITE
-                && event.step().sql().matches(".+(SELECT | f\\(| SET .* FROM ).*");
-    }
-
-    /// Replaces DDL that changes rows by DML without triggers, under a lock that admits only readers.
-    private static Event asRowChange(Event event) {
-        String form =
-                "DO 'BEGIN LOCK $1 IN EXCLUSIVE MODE;SET LOCAL session_replication_role = replica;%s;SET LOCAL session_replication_role = origin;END'";
-        String sql =
-                event.step()
-                        .sql()
-                        .replaceFirst(
-                                "^TRUNCATE (\\w+) CASCADE",
-                                form.formatted(
-                                        "DELETE FROM $1;DELETE FROM t USING pg_constraint WHERE confrelid = ''$1''::regclass"))
-                        .replaceFirst(
-                                "^ALTER TABLE (\\w+) DETACH PARTITION (\\w+)",
-                                form.formatted("DELETE FROM $2"))
-                        .replaceFirst(
-                                "^ALTER TABLE (\\w+) ALTER n TYPE int USING (.+)",
-                                form.formatted("UPDATE $1 SET n = $2"));
-        return sql.equals(event.step().sql()) ? event : event.replacedBy(sql, event.answer());
     }
 
     private static Event forcedFailure(Event event) {

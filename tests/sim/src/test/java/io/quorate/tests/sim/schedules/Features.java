@@ -31,7 +31,7 @@ final class Features {
                     new Feature(0.5, Features::functions),
                     new Feature(0.4, Features::trigger),
                     new Feature(0.2, Features::trigger),
-                    new Feature(0.2, Features::sequences),
+                    new Feature(0.2, SharedStateFeatures::sequences),
                     new Feature(0.35, Features::tableChanges),
                     new Feature(0.15, Features::tableCopies),
                     new Feature(0.5, Features::splits),
@@ -41,10 +41,18 @@ final class Features {
                     new Feature(0.4, Features::tableFunction),
                     new Feature(0.35, Features::hashBuckets),
                     new Feature(0.3, Features::rowVersions),
-                    new Feature(0.3, Features::largeObjects),
+                    new Feature(0.3, SharedStateFeatures::largeObjects),
                     new Feature(0.3, Features::operator),
                     new Feature(0.3, Features::collation),
-                    new Feature(0.3, Features::gistIndex));
+                    new Feature(0.3, Features::gistIndex),
+                    new Feature(0.4, Features::archiving),
+                    new Feature(0.5, RoutineFeatures::claims),
+                    new Feature(0.35, RoutineFeatures::readers),
+                    new Feature(0.2, RoutineFeatures::countingDefault),
+                    new Feature(0.25, SharedStateFeatures::sequenceChanges),
+                    new Feature(0.25, SharedStateFeatures::sharedLargeObject),
+                    new Feature(0.3, SharedStateFeatures::transactionIds),
+                    new Feature(0.2, SharedStateFeatures::openWriters));
 
     private Features() {}
 
@@ -52,13 +60,14 @@ final class Features {
         Grammar grammar = new Grammar(seed);
         for (Feature feature : ALL) {
             if (grammar.chance(feature.share())) {
+                grammar.beginFeature();
                 feature.add().accept(grammar);
             }
         }
         return grammar;
     }
 
-    /// Rows 1 and 2 exist, and keys 3 and 4 are free.
+    /// Rows 1 and 2 exist, and keys 3 and 4 are free. Row 5 is what a scan finds after it has waited for both.
     private static void tables(Grammar g) {
         for (String table : List.of("p", "t")) {
             if (g.chance(0.4)) {
@@ -71,7 +80,7 @@ final class Features {
             g.schema
                     .inserts()
                     .add(
-                            "INSERT INTO %s VALUES (1, %s, 1, 100), (2, %s, 2, 200)"
+                            "INSERT INTO %s VALUES (1, %s, 1, 100), (2, %s, 2, 200), (5, NULL, 5, -100)"
                                     .formatted(
                                             table,
                                             g.oneOf("1", "2", "NULL"),
@@ -94,7 +103,7 @@ final class Features {
     private static void partitions(Grammar g, String table) {
         g.partitioned.add(table);
         g.define("CREATE TABLE %s %s PARTITION BY LIST (id)".formatted(table, COLUMNS));
-        g.define("CREATE TABLE %1$s1 PARTITION OF %1$s FOR VALUES IN (1, 3)".formatted(table));
+        g.define("CREATE TABLE %1$s1 PARTITION OF %1$s FOR VALUES IN (1, 3, 5)".formatted(table));
         String bound = g.chance(0.25) ? "DEFAULT" : "FOR VALUES IN (2)";
         g.define("CREATE TABLE %1$s2 PARTITION OF %1$s %2$s".formatted(table, bound));
         g.rule("relation", table + "1");
@@ -126,6 +135,13 @@ final class Features {
         g.rule("set", "n = n + {amount}", "n = n + {amount}", "n = n * 2", "n = {amount}");
         g.rule("returning", "", " RETURNING id, n");
         g.rule("block", "{write}");
+        g.rule("opening", "?{query}; {write}");
+        g.rule("alone", "{write}");
+        g.rule("hold", "UPDATE {relation} SET {set} WHERE id = {old}");
+        g.rule(
+                "scan",
+                "UPDATE {relation} SET {set} WHERE id > 0 AND {filter}{returning}",
+                "SELECT id, n FROM {relation} WHERE {filter} ORDER BY id LIMIT {old} FOR {strength}");
         g.rule(
                 "backfill",
                 "INSERT INTO {table} VALUES ({new}, {old}, NULL, {amount})",
@@ -204,18 +220,18 @@ final class Features {
     private static void rowVersions(Grammar g) {
         String table = g.anyTable();
         String row = "id = " + g.oneOf("1", "2");
-        // The weakest lock lets updates pass, but makes the read wait for DDL as in PostgreSQL.
-        String read =
-                "SELECT n, set_config('app.token', xmin::text, true) <> '' FROM %s WHERE %s FOR KEY SHARE; "
+        String token =
+                "SELECT n, set_config('app.token', xmin::text, true) <> '' FROM %s WHERE %s"
                         .formatted(table, row);
+        g.rule("token", "?" + token, token + " FOR KEY SHARE");
         String unchanged =
                 " WHERE "
                         + row
                         + " AND xmin::text = current_setting('app.token', true) RETURNING n";
         g.rule(
                 "block",
-                read + "UPDATE " + table + " SET {set}" + unchanged,
-                read + "DELETE FROM " + table + unchanged);
+                "{token}; UPDATE " + table + " SET {set}" + unchanged,
+                "{token}; DELETE FROM " + table + unchanged);
         g.rule("write", "UPDATE " + table + " SET n = n WHERE " + row);
         // PostgreSQL refuses CURRENT OF if the cursor has pruned a partition.
         if (g.partitioned.isEmpty()) {
@@ -336,8 +352,9 @@ final class Features {
         if (first.contains("WHERE")) {
             // Whether an upsert may update a row that a view hides depends on PostgreSQL's minor
             // version.
-            g.alternatives("write")
-                    .replaceAll(sql ->
+            g.rewrite(
+                    "write",
+                    sql ->
                             sql.contains("ON CONFLICT")
                                     ? sql.replace("{relation}", "{table}")
                                     : sql);
@@ -354,7 +371,7 @@ final class Features {
             second = function(g, table);
             g.change(second, first);
         }
-        g.isFunctionReadOnly = !(first + second).matches(".*(INSERT|UPDATE|SHARE).*");
+        boolean isReadOnly = !(first + second).matches(".*(INSERT|UPDATE|SHARE).*");
         g.rule("where", "{calling}", "{calling}");
         // CASE fixes the rows for which the function is called, whatever the plan.
         g.rule(
@@ -363,7 +380,7 @@ final class Features {
                 "id = 2 AND CASE WHEN id = 2 THEN f({old}) > 0 END");
         g.rule(
                 "write",
-                "SELECT f({key})",
+                (isReadOnly ? "?" : "") + "SELECT f({key})",
                 "UPDATE {relation} SET {set} WHERE {calling}{returning}",
                 "UPDATE {relation} SET n = n + f({old}) WHERE id = {key}{returning}",
                 "INSERT INTO {relation} VALUES ({new}, {old}, NULL, f({key}))");
@@ -428,22 +445,6 @@ final class Features {
                 .formatted(name, body);
     }
 
-    /// A value that is drawn under a row's lock is above those of the earlier holders.
-    private static void sequences(Grammar g) {
-        String table = g.anyTable();
-        g.define("CREATE SEQUENCE s");
-        g.define("ALTER TABLE log ADD entry serial PRIMARY KEY");
-        g.define(
-                "ALTER TABLE "
-                        + table
-                        + " ADD version bigint DEFAULT 0, ADD previous bigint DEFAULT 0");
-        String stamp =
-                "UPDATE "
-                        + table
-                        + " SET {set}, previous = version, version = nextval('s') WHERE {where} RETURNING id, version > previous";
-        g.rule("write", stamp, stamp, stamp);
-    }
-
     private static void tableChanges(Grammar g) {
         String table = g.anyTable();
         String alter = "ALTER TABLE " + table;
@@ -482,6 +483,24 @@ final class Features {
         g.change(
                 "CREATE TABLE batch AS SELECT id, n FROM {relation} WHERE {where} FOR UPDATE",
                 "DROP TABLE batch");
+        g.change(
+                "CREATE TABLE fresh (LIKE {Table} INCLUDING DEFAULTS, PRIMARY KEY (id)); INSERT INTO fresh SELECT * FROM {Table}; DROP TABLE {Table}; ALTER TABLE fresh RENAME TO {Table}",
+                Schema.REINSTALL);
+    }
+
+    /// Writes and schema changes that depend on a table which they only read.
+    private static void archiving(Grammar g) {
+        g.rule(
+                "archive",
+                "INSERT INTO log SELECT id, r, u, n FROM {relation}",
+                "INSERT INTO log SELECT id, r, u, n FROM {relation} WHERE id = {key}",
+                "DO 'DECLARE m int;BEGIN SELECT sum(n) INTO m FROM {relation};INSERT INTO log VALUES (0, 0, 0, m);END'");
+        g.rule("write", "{archive}", "{archive}");
+        g.change("TRUNCATE {table} CASCADE", "");
+        g.change("{archive}; TRUNCATE {table} CASCADE", "");
+        g.change(
+                "DO 'BEGIN IF NOT EXISTS (SELECT FROM {Table} WHERE id = {new}) THEN TRUNCATE {Table} CASCADE;END IF;END'",
+                "");
     }
 
     /// Rows of about 1 KiB and 10 KiB, which updates move from one size to another.
@@ -539,16 +558,10 @@ final class Features {
             g.change(function.formatted(table, "<="), first);
         }
         g.rule("query", "SELECT id, n FROM rows_from({key}) WHERE {filter}");
-
-        // These write the table that they read: reading alone would not wait for a schema change.
         g.rule(
                 "write",
-                "INSERT INTO "
-                        + table
-                        + " SELECT {new}, r, NULL, n FROM rows_from({key}) WHERE id = {old}",
-                "UPDATE "
-                        + table
-                        + " SET n = n + (SELECT count(*) FROM rows_from({key})) WHERE id = {key}{returning}");
+                "INSERT INTO {table} SELECT {new}, r, NULL, n FROM rows_from({key}) WHERE id = {old}",
+                "UPDATE {table} SET n = n + (SELECT count(*) FROM rows_from({key})) WHERE id = {key}{returning}");
     }
 
     /// Shards keys and indexes before they are split. Indexes that a migration creates stay unsharded.
@@ -564,20 +577,6 @@ final class Features {
         }
         g.schema.placement().replaceAll(sql -> sql.replaceFirst("SPLIT AT .*", "SPLIT AT BUCKETS"));
         g.schema.placement().addAll(0, sharding);
-    }
-
-    /// Each update makes a new object, as Hibernate does. In PostgreSQL, concurrent writers of one object fail.
-    private static void largeObjects(Grammar g) {
-        String table = g.anyTable();
-        g.define("ALTER TABLE " + table + " ADD body oid");
-        String read = "SELECT id, encode(lo_get(body), 'escape') FROM " + table;
-        String write =
-                "UPDATE "
-                        + table
-                        + " SET {set}, body = lo_from_bytea(0, n::text::bytea) WHERE {where}";
-        g.rule("query", read);
-        g.rule("write", write);
-        g.rule("block", write + "; " + read);
     }
 
     private static void operator(Grammar g) {

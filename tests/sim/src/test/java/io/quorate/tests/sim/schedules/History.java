@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,6 +29,10 @@ record History(List<Settings> sessions, List<Event> events, Map<String, String> 
         /// @param state an SQLSTATE or its class
         boolean failedWith(String state) {
             return answer.startsWith("ERROR " + state);
+        }
+
+        boolean matches(Pattern part) {
+            return part.matcher(step.sql()).find();
         }
 
         boolean waited() {
@@ -67,6 +72,11 @@ record History(List<Settings> sessions, List<Event> events, Map<String, String> 
         return events.stream()
                 .filter(other -> other.step.transaction() == event.step.transaction())
                 .toList();
+    }
+
+    /// The earlier statements of the event's transaction.
+    Stream<Event> before(Event event) {
+        return transactionOf(event).stream().filter(own -> own.step.id() < event.step.id());
     }
 
     /// The statements of the other transactions that overlap the event's transaction.
@@ -150,7 +160,7 @@ record History(List<Settings> sessions, List<Event> events, Map<String, String> 
                             lines.add(line(name(other.step.session()) + " ends", other.answer)));
         }
         rows.forEach(
-                (query, answer) -> lines.add(line("d: " + query + " ORDER BY 1, 2, 3, 4", answer)));
+                (query, answer) -> lines.add(line(name(sessions.size()) + ": " + query, answer)));
         return String.join("\n", lines) + "\n";
     }
 

@@ -1,6 +1,8 @@
 package io.quorate.tests.sim.schedules;
 
 import io.quorate.tests.sim.schedules.History.Event;
+import io.quorate.tests.sim.schedules.Schedule.Settings;
+import io.quorate.tests.sim.schedules.Schedule.Step;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,6 +18,7 @@ final class Oracle {
     static final String SAME = "as on PostgreSQL";
     private static final String STATEMENT_ORDER = "as if a waiting statement had been sent later";
     private static final String SERIAL_ORDER = "as in a serial order";
+    private static final String NO_FALSE_CONFLICT = "as without PostgreSQL's false conflicts";
 
     /// The likeliest orders of every variant of a history are tried first, and then the others.
     private static final List<Integer> ORDERS_MAX = List.of(2, 150);
@@ -46,6 +49,11 @@ final class Oracle {
                 }
                 variant = next;
             }
+            if (saw(event -> event.failedWith("40001"))
+                    && isSerializable(variant, limit)
+                    && findOrder(withoutPredicateLocks(variant), limit).isPresent()) {
+                return Optional.of(NO_FALSE_CONFLICT);
+            }
         }
         return Optional.empty();
     }
@@ -60,28 +68,58 @@ final class Oracle {
     }
 
     private Optional<String> findOrder(History history, int limit) {
-        List<Event> completed =
-                history.events().stream()
-                        .sorted(Comparator.comparingInt(Event::end).thenComparing(Event::waited))
-                        .toList();
         Stream<List<Event>> statements =
                 Stream.concat(
                         Stream.of(history.events()),
-                        orders(completed.stream().map(List::of).toList(), limit).stream());
+                        orders(byEnd(history).stream().map(List::of).toList(), limit).stream());
         if (statements.anyMatch(order -> reproduces(history, order))) {
             return Optional.of(STATEMENT_ORDER);
         }
+        return hasSerialOrder(history, limit) ? Optional.of(SERIAL_ORDER) : Optional.empty();
+    }
+
+    private boolean hasSerialOrder(History history, int limit) {
         List<List<Event>> transactions =
-                completed.reversed().stream()
+                byEnd(history).reversed().stream()
                         .map(history::transactionOf)
                         .distinct()
                         .toList()
                         .reversed();
-        boolean isSerial =
-                !history.has(event -> event.failedWith("40"))
-                        && orders(transactions, limit).stream()
-                                .anyMatch(order -> reproduces(history, order));
-        return isSerial ? Optional.of(SERIAL_ORDER) : Optional.empty();
+        return !history.has(event -> event.failedWith("40"))
+                && orders(transactions, limit).stream()
+                        .anyMatch(order -> reproduces(history, order));
+    }
+
+    private static List<Event> byEnd(History history) {
+        return history.events().stream()
+                .sorted(Comparator.comparingInt(Event::end).thenComparing(Event::waited))
+                .toList();
+    }
+
+    /// Whether the committed SERIALIZABLE transactions, taken by themselves, have a serial outcome even without predicate
+    /// locks. PostgreSQL may fail them all the same, because it locks whole index pages.
+    private boolean isSerializable(History history, int limit) {
+        List<Step> steps =
+                history.events().stream()
+                        .filter(event ->
+                                history.settings(event).isSerializable() && history.commits(event))
+                        .map(Event::step)
+                        .toList();
+        return !steps.isEmpty()
+                && hasSerialOrder(
+                        run(new Schedule(withoutPredicateLocks(history).sessions(), steps)), limit);
+    }
+
+    private static History withoutPredicateLocks(History history) {
+        List<Settings> sessions =
+                history.sessions().stream()
+                        .map(each ->
+                                each.isSerializable()
+                                        ? new Settings(
+                                                Schedule.REPEATABLE_READ, each.isOptimistic())
+                                        : each)
+                        .toList();
+        return new History(sessions, history.events(), history.rows());
     }
 
     private boolean reproduces(History history, List<Event> order) {

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// No order and no stated difference explains a wrong outcome.
@@ -23,7 +24,8 @@ class OracleTest {
                     List.of("t"),
                     List.of("CREATE TABLE t (id int PRIMARY KEY, r int, u int, n int)"),
                     List.of(),
-                    List.of("INSERT INTO t VALUES (1, 1, 1, 0)"));
+                    List.of("INSERT INTO t VALUES (1, 1, 1, 0)"),
+                    List.of());
     private static final List<Step> INCREMENTS =
             List.of(
                     new Step(0, 0, 0, Kind.BOUNDARY, "BEGIN", ""),
@@ -53,7 +55,57 @@ class OracleTest {
                     List.of("ERROR 40001", "ERROR 40P01", "ERROR 23503", "ERROR 55P03")) {
                 assertThat(explain(oracle, Settings.DEFAULT, error, 1)).as(error).isEmpty();
             }
+            assertThat(explainOldRead(oracle, "ROLLBACK")).isPresent();
+            assertThat(explainOldRead(oracle, "COMMIT")).isEmpty();
+            assertThat(explainWriteSkew(oracle)).isEmpty();
         }
+    }
+
+    /// Judges a transaction that reads a row beside an open TRUNCATE, and inserts one after its commit.
+    private static Optional<String> explainOldRead(Oracle oracle, String end) {
+        List<Step> steps =
+                List.of(
+                        new Step(0, 0, 0, Kind.BOUNDARY, "BEGIN", ""),
+                        new Step(1, 0, 0, Kind.DDL, "TRUNCATE t", ""),
+                        new Step(2, 1, 1, Kind.BOUNDARY, "BEGIN", ""),
+                        new Step(3, 1, 1, Kind.QUERY, "SELECT n FROM t", ""),
+                        new Step(4, 0, 0, Kind.BOUNDARY, "COMMIT", ""),
+                        new Step(5, 1, 1, Kind.WRITE, "INSERT INTO t VALUES (1, 1, 1, 1)", ""),
+                        new Step(6, 1, 1, Kind.BOUNDARY, end, ""));
+        Schedule schedule =
+                new Schedule(Collections.nCopies(Runner.SESSIONS, Settings.DEFAULT), steps);
+        return oracle.explain(
+                schedule,
+                oracle.run(schedule)
+                        .replace(
+                                Event::waited,
+                                query ->
+                                        new Event(
+                                                query.step(),
+                                                query.start(),
+                                                query.start(),
+                                                Set.of(),
+                                                "0")));
+    }
+
+    /// Judges two SERIALIZABLE transactions that both commit, though each has missed the other's row.
+    private static Optional<String> explainWriteSkew(Oracle oracle) {
+        List<Step> steps =
+                List.of(
+                        new Step(0, 0, 0, Kind.BOUNDARY, "BEGIN", ""),
+                        new Step(
+                                1, 0, 0, Kind.WRITE, "INSERT INTO t SELECT 2, count(*) FROM t", ""),
+                        new Step(
+                                2, 1, 1, Kind.WRITE, "INSERT INTO t SELECT 3, count(*) FROM t", ""),
+                        new Step(3, 0, 0, Kind.BOUNDARY, "COMMIT", ""));
+        History skewed =
+                oracle.run(
+                        new Schedule(
+                                Collections.nCopies(Runner.SESSIONS, Settings.DEFAULT), steps));
+        List<Settings> claimed =
+                Collections.nCopies(Runner.SESSIONS, new Settings(Schedule.SERIALIZABLE, false));
+        return oracle.explain(
+                new Schedule(claimed, steps), new History(claimed, skewed.events(), skewed.rows()));
     }
 
     /// Judges a history in which the second increment has that answer, and the counter ends at that value.

@@ -17,10 +17,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Runs schedules on one database, each from the schema's first rows. Its sessions last from one schedule to the next.
 final class Runner {
-    static final int SESSIONS = 3;
+    static final int SESSIONS = 4;
     private static final int POLLS_MAX = 20_000;
 
     private final boolean isQuorate;
@@ -30,7 +31,7 @@ final class Runner {
     private final List<String> processIds = new ArrayList<>();
     private final List<Settings> settings =
             new ArrayList<>(Collections.nCopies(SESSIONS, Settings.DEFAULT));
-    private Schema schema = new Schema(List.of(), List.of(), List.of(), List.of());
+    private Schema schema = Schema.empty();
 
     /// What restores the schema after the last schedule.
     private List<String> undo = List.of();
@@ -91,14 +92,14 @@ final class Runner {
             awaitAnswersOrWaits(running, events, remaining);
         }
         Map<String, String> rows = new TreeMap<>();
-        schema.tables().stream()
-                .map(Schema::rowsSql)
+        Stream.concat(schema.tables().stream().map(Schema::rowsSql), schema.probes().stream())
                 .forEach(sql -> rows.put(sql, sorted(require(observer, sql))));
         History history = new History(schedule.sessions(), events, rows);
         undo =
-                events.reversed().stream()
+                events.stream()
                         .filter(event -> !event.step().undo().isEmpty() && history.commits(event))
                         .map(event -> event.step().undo())
+                        .distinct()
                         .toList();
         return history;
     }
@@ -117,16 +118,12 @@ final class Runner {
     }
 
     private void reset(List<Settings> wanted) {
-        String undoSql =
-                undo.stream()
-                        .map(sql -> schema.clearSql() + "; " + adapted(sql))
-                        .collect(Collectors.joining("; "));
-        if (undo.size() == 1) {
-            require(observer, undoSql);
-        } else if (undo.size() > 1 && observer.ask(undoSql).startsWith("ERROR")) {
-            // One change has made an object depend on another's, such as a view on a replaced
-            // table.
+        // Another change may depend on a new table, as a replaced view does.
+        if (undo.contains(Schema.REINSTALL)
+                || (undo.size() > 1 && undo.stream().anyMatch(sql -> sql.contains("DROP TABLE")))) {
             install(schema);
+        } else if (!undo.isEmpty()) {
+            require(observer, schema.clearSql() + "; " + adapted(String.join("; ", undo)));
         }
         // Without the spaces, PostgreSQL gets all statements in one message.
         require(observer, isQuorate ? schema.resetSql() : schema.resetSql().replace("; ", ";"));
@@ -143,9 +140,10 @@ final class Runner {
             Map<Integer, Event> running, List<Event> events, List<Step> remaining) {
         for (int polls = 0; polls < POLLS_MAX; polls++) {
             int before = running.size();
+            Duration patience = poll;
             for (Event event : List.copyOf(running.values())) {
                 Connection session = sessions.get(event.step().session());
-                if (session.endsWithin(poll)) {
+                if (session.endsWithin(patience)) {
                     running.remove(event.step().session());
                     events.set(
                             event.start(),
@@ -154,7 +152,10 @@ final class Runner {
                                     event.start(),
                                     events.size() - 1,
                                     event.blockers(),
-                                    sorted(session.answer())));
+                                    answerOf(session, event.step())));
+                } else {
+                    // That time has passed for the other sessions too.
+                    patience = Duration.ZERO;
                 }
             }
             if (running.isEmpty() || (running.size() == before && allWait(running, remaining))) {
@@ -197,6 +198,14 @@ final class Runner {
             }
         });
         return true;
+    }
+
+    /// PostgreSQL has only an internal error for a sequence that is dropped while `nextval` waits for it.
+    private String answerOf(Connection session, Step step) {
+        String answer = session.answer();
+        return !isQuorate && answer.equals("ERROR XX000") && step.sql().contains("nextval")
+                ? "ERROR 42P01"
+                : sorted(answer);
     }
 
     private static String sorted(String rows) {

@@ -15,6 +15,10 @@ record Schedule(List<Settings> sessions, List<Step> steps) {
     record Settings(String isolation, boolean isOptimistic) {
         static final Settings DEFAULT = new Settings(READ_COMMITTED, false);
 
+        boolean isSerializable() {
+            return isolation.equals(SERIALIZABLE);
+        }
+
         String sql(boolean forQuorate) {
             String level = "SET default_transaction_isolation = '" + isolation + "'";
             return forQuorate

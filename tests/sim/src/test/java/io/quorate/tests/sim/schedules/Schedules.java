@@ -10,14 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Draws one schedule from a grammar.
 final class Schedules {
     private static final int CANDIDATES = 4;
-    private static final Pattern SYMBOL = Pattern.compile("\\{(\\w+)}");
 
     /// Symbols that mostly repeat their first choice within a schedule, so that sessions conflict.
     private static final Set<String> CONTENDED = Set.of("table", "relation", "old", "new");
@@ -26,7 +23,9 @@ final class Schedules {
     private final SplittableRandom random;
     private final Map<String, String> favorites = new HashMap<>();
     private final List<Step> steps = new ArrayList<>();
-    private final List<Grammar.Change> changes;
+
+    /// The feature whose statements this schedule prefers, so that they meet each other.
+    private final Grammar.Part theme;
 
     /// Whether blocks have one statement each, so that no later one fails or overwrites a wrong result.
     private final boolean isShort;
@@ -36,9 +35,15 @@ final class Schedules {
 
     private Schedules(Grammar grammar, SplittableRandom random) {
         this.grammar = grammar;
-        changes = new ArrayList<>(grammar.changes);
         this.random = random;
         isShort = chance(0.4);
+        theme = oneOf(grammar.parts.stream().filter(Schedules::canConflict).toList());
+    }
+
+    private static boolean canConflict(Grammar.Part part) {
+        return part.rules().containsKey("write")
+                || part.rules().containsKey("opening")
+                || !part.changes().isEmpty();
     }
 
     /// The schedules of a seed, among which [Comparison#choose] takes one.
@@ -54,25 +59,61 @@ final class Schedules {
         if (chance(0.6)) {
             favorites.put("relation", table);
         }
-        int count = chance(0.25) ? 3 : 2;
-        int first = random.nextInt(Runner.SESSIONS);
-        int migrating =
-                !grammar.changes.isEmpty() && chance(0.4)
-                        ? Math.max(0, random.nextInt(-1, count))
-                        : -1;
         Settings common = chance(0.6) ? Settings.DEFAULT : anySettings();
-        List<Settings> settings = new ArrayList<>(Collections.nCopies(Runner.SESSIONS, common));
+        List<Settings> settings =
+                Stream.generate(() -> chance(0.15) ? anySettings() : common)
+                        .limit(Runner.SESSIONS)
+                        .toList();
+        int first = random.nextInt(Runner.SESSIONS);
+        return new Schedule(settings, chance(0.2) ? queue(first) : mixture(first));
+    }
+
+    /// Two or three sessions take turns at random, and up to two of them change the schema.
+    private List<Step> mixture(int first) {
+        int count = chance(0.25) ? 3 : 2;
+        int migrations = !grammar.changes().isEmpty() && chance(0.5) ? oneOf(List.of(1, 1, 2)) : 0;
+        int firstMigrating = Math.max(0, random.nextInt(-1, count));
         for (int i = 0; i < count; i++) {
             session = (first + i) % Runner.SESSIONS;
-            if (chance(0.15)) {
-                settings.set(session, anySettings());
-            }
-            transaction(i == 0 || chance(0.7), i == migrating);
+            transaction(
+                    i == 0 || chance(0.85 - share("alone")),
+                    Math.floorMod(i - firstMigrating, count) < migrations);
             if (chance(0.15)) {
                 transaction(false, false);
             }
         }
-        return new Schedule(settings, interleave(first));
+        return interleave(first);
+    }
+
+    /// One or two sessions hold a row each, up to three more queue behind them, and all end in turn.
+    private List<Step> queue(int first) {
+        int holders = oneOf(List.of(1, 2, 2));
+        int count = holders == 1 || chance(0.4) ? Runner.SESSIONS : 3;
+        List<Step> begins = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            session = (first + i) % Runner.SESSIONS;
+            transaction++;
+            if (i < holders || chance(0.7)) {
+                add(Kind.BOUNDARY, "BEGIN", "");
+                begins.add(steps.getLast());
+            }
+            if (i < holders) {
+                favorites.put("old", grammar.alternatives("old").get(i));
+            }
+            add(Kind.WRITE, chance(0.3) ? "{write}" : i < holders ? "{hold}" : "{scan}", "");
+        }
+        if (chance(0.25)) {
+            Collections.shuffle(begins, random);
+        }
+        for (Step begin : begins) {
+            session = begin.session();
+            transaction = begin.transaction();
+            if (!isShort && chance(0.25)) {
+                statement();
+            }
+            endBlock();
+        }
+        return steps;
     }
 
     private Settings anySettings() {
@@ -89,17 +130,20 @@ final class Schedules {
         transaction++;
         if (!isBlock) {
             if (isMigration) {
-                change();
+                changeAlone();
             } else {
-                add(Kind.WRITE, "{write}", "");
+                add(Kind.WRITE, chance(share("alone")) ? "{alone}" : "{write}", "");
             }
             return;
         }
         add(Kind.BOUNDARY, "BEGIN", "");
+        boolean isOpened = chance(share("opening"));
         if (isMigration) {
             migration();
+        } else if (isOpened) {
+            add(Kind.WRITE, "{opening}", "");
         }
-        for (int left = (isShort ? 0 : random.nextInt(3)) + (isMigration ? 0 : 1);
+        for (int left = (isShort ? 0 : random.nextInt(3)) + (isMigration || isOpened ? 0 : 1);
                 left > 0;
                 left--) {
             if (chance(0.1)) {
@@ -110,6 +154,15 @@ final class Schedules {
                 statement();
             }
         }
+        endBlock();
+    }
+
+    /// How often a statement is drawn from that symbol in place of `write`.
+    private double share(String symbol) {
+        return theme.alternatives(symbol).isEmpty() ? 0.15 : 0.5;
+    }
+
+    private void endBlock() {
         add(Kind.BOUNDARY, chance(0.9) ? "COMMIT" : "ROLLBACK", "");
     }
 
@@ -121,8 +174,8 @@ final class Schedules {
             statement();
         }
         do {
-            change();
-        } while (!changes.isEmpty() && chance(0.2));
+            add(anyChange());
+        } while (chance(0.2));
         if (chance(0.7)) {
             add(Kind.WRITE, "{backfill}", "");
         }
@@ -132,39 +185,54 @@ final class Schedules {
         if (chance(0.15)) {
             add(Kind.QUERY, "{query}", "");
         } else {
-            add(Kind.WRITE, chance(0.2) ? "{block}" : "{write}", "");
+            add(Kind.WRITE, chance(share("block")) ? "{block}" : "{write}", "");
         }
     }
 
-    private void change() {
-        Grammar.Change change = changes.remove(random.nextInt(changes.size()));
+    /// A change of several statements still needs a block, since its undo is for all or none.
+    private void changeAlone() {
+        Grammar.Change change = anyChange();
+        if (change.sql().contains("; ")) {
+            add(Kind.BOUNDARY, "BEGIN", "");
+            add(change);
+            endBlock();
+        } else {
+            add(change);
+        }
+    }
+
+    private Grammar.Change anyChange() {
+        return themed(theme.changes(), grammar.changes());
+    }
+
+    private void add(Grammar.Change change) {
         favorites.putAll(change.focus());
         add(Kind.DDL, change.sql(), change.undo());
     }
 
     private void add(Kind kind, String template, String undo) {
-        for (String sql : expand(template).split("; ", -1)) {
-            boolean isQuery = grammar.isFunctionReadOnly && sql.startsWith("SELECT f(");
+        for (String sql : Grammar.expand(template, this::choose).split("; ", -1)) {
             steps.add(
-                    new Step(
-                            steps.size(),
-                            session,
-                            transaction,
-                            isQuery ? Kind.QUERY : kind,
-                            sql,
-                            undo));
+                    sql.startsWith("?")
+                            ? new Step(
+                                    steps.size(),
+                                    session,
+                                    transaction,
+                                    Kind.QUERY,
+                                    sql.substring(1),
+                                    "")
+                            : new Step(steps.size(), session, transaction, kind, sql, undo));
         }
     }
 
-    private String expand(String template) {
-        return SYMBOL.matcher(template)
-                .replaceAll(match -> Matcher.quoteReplacement(expand(choose(match.group(1)))));
-    }
-
     private String choose(String symbol) {
-        String choice = oneOf(grammar.alternatives(symbol));
+        String choice = themed(theme.alternatives(symbol), grammar.alternatives(symbol));
         String first = favorites.computeIfAbsent(symbol, _ -> choice);
         return CONTENDED.contains(symbol) && chance(0.75) ? first : choice;
+    }
+
+    private <T> T themed(List<T> ofTheme, List<T> all) {
+        return oneOf(!ofTheme.isEmpty() && chance(0.6) ? ofTheme : all);
     }
 
     /// Merges the sessions' steps. A session mostly yields before it ends a block, so that others meet its locks.

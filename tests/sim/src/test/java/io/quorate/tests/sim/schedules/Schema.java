@@ -1,5 +1,6 @@
 package io.quorate.tests.sim.schedules;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -10,11 +11,25 @@ import java.util.stream.Collectors;
 /// @param definitions the DDL
 /// @param placement statements that only Quorate runs: hash-sharding, splits and leader transfers
 /// @param inserts the statements that add the first rows
+/// @param probes queries for the final state of objects other than tables
 record Schema(
         List<String> tables,
         List<String> definitions,
         List<String> placement,
-        List<String> inserts) {
+        List<String> inserts,
+        List<String> probes) {
+    /// The undo of a change after which the whole schema must be created again.
+    static final String REINSTALL = "reinstall";
+
+    static Schema empty() {
+        return new Schema(
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>());
+    }
+
     /// Restores the first rows without firing triggers.
     String resetSql() {
         return replaceRows(inserts);
@@ -34,7 +49,7 @@ record Schema(
     }
 
     static String rowsSql(String table) {
-        return "SELECT id, r, u, n FROM " + table;
+        return "SELECT id, r, u, n FROM " + table + " ORDER BY 1, 2, 3, 4";
     }
 
     String checkSql() {
@@ -47,7 +62,8 @@ record Schema(
                 tables,
                 definitions.stream().filter(kept).toList(),
                 placement.stream().filter(kept).toList(),
-                inserts);
+                inserts,
+                probes);
     }
 
     /// The head of an interleaving script.

@@ -40,7 +40,12 @@ final class SlicedCluster {
                         "ALTER TABLE p SET (colocation_group = 'script')",
                         "ALTER TABLE t SET (colocation_group = 'script')",
                         "CREATE INDEX t_slice ON t (id, n)");
-        return new Schema(schema.tables(), schema.definitions(), placement, schema.inserts());
+        return new Schema(
+                schema.tables(),
+                schema.definitions(),
+                placement,
+                schema.inserts(),
+                schema.probes());
     }
 
     SlicedCluster(SimulatedDatabase database) {

@@ -1,0 +1,86 @@
+package io.quorate.tests.sim.schedules;
+
+/// The [Features] whose routines read or claim rows.
+final class RoutineFeatures {
+    private RoutineFeatures() {}
+
+    /// Routines that lock the first row of a query and then change it, as the workers of a job queue do.
+    static void claims(Grammar g) {
+        g.rule("claimable", "n % 100 = 0", "n % 100 = 0", "{filter}", "id > 0");
+        g.rule(
+                "claimLock",
+                "FOR UPDATE",
+                "FOR NO KEY UPDATE",
+                "FOR {strength}",
+                "LIMIT 1 FOR UPDATE",
+                "LIMIT 1 FOR UPDATE SKIP LOCKED");
+        g.rule("candidates", "SELECT id FROM {Table} WHERE {claimable} ORDER BY id {claimLock}");
+        g.rule(
+                "pick",
+                "{candidates} INTO k",
+                "{candidates} INTO k",
+                "EXECUTE $q${candidates}$q$ INTO k",
+                "FOR k IN {candidates} LOOP EXIT;END LOOP",
+                "OPEN c FOR {candidates};FETCH c INTO k;CLOSE c");
+        g.rule(
+                "take",
+                "UPDATE {Table} SET n = n + {amount} WHERE id = k",
+                "UPDATE {Table} SET {set} WHERE id = k",
+                "DELETE FROM {Table} WHERE id = k");
+        String body = "'DECLARE k int;c refcursor;BEGIN {pick};{take};%s;END'";
+        g.define(
+                g.expand(
+                        "CREATE FUNCTION claim() RETURNS int LANGUAGE plpgsql AS "
+                                + body.formatted("RETURN k")));
+        g.define(g.expand("CREATE FUNCTION head() RETURNS int LANGUAGE sql AS '{candidates}'"));
+        String anonymous = "DO " + body.formatted("INSERT INTO log VALUES (k)");
+        g.rule(
+                "scan",
+                anonymous,
+                anonymous,
+                "SELECT claim()",
+                "SELECT head()",
+                "INSERT INTO log VALUES (claim())",
+                "UPDATE {Table} SET {set} WHERE id = (SELECT id FROM {Table} WHERE {claimable} ORDER BY id LIMIT 1 FOR UPDATE) RETURNING id");
+        g.rule("write", "{scan}", "{scan}", "{scan}");
+    }
+
+    /// Functions that read a whole table, so that each commit may change the rows and values of their caller.
+    static void readers(Grammar g) {
+        g.rule(
+                "choice",
+                "SELECT min(id) FROM {table} WHERE n % 100 = 0",
+                "SELECT id FROM {table} ORDER BY n DESC, id LIMIT 1");
+        g.define(
+                g.expand(
+                        "CREATE FUNCTION chosen() RETURNS int STABLE LANGUAGE "
+                                + g.oneOf(
+                                        "sql AS '{choice}'",
+                                        "plpgsql AS 'BEGIN RETURN ({choice});END'")));
+        g.define(
+                "CREATE FUNCTION total() RETURNS int LANGUAGE plpgsql AS 'BEGIN %sRETURN (SELECT sum(n) FROM %s);END'"
+                        .formatted(g.oneOf("", "PERFORM pg_advisory_xact_lock(1);"), g.anyTable()));
+        g.rule("query", "SELECT chosen()");
+        g.rule("where", "id = chosen()", "id > 0 AND u = chosen()");
+        g.rule("scan", "UPDATE {relation} SET {set} WHERE id > 0 AND u = chosen(){returning}");
+        g.rule(
+                "write",
+                "{scan}",
+                "UPDATE {relation} SET n = total() WHERE id = {key}{returning}",
+                "INSERT INTO log VALUES (0, 0, 0, total())",
+                "WITH gone AS (DELETE FROM {relation} WHERE id = {key} RETURNING id) INSERT INTO log SELECT id, 0, 0, total() FROM gone");
+    }
+
+    /// A default that numbers rows from a counter in another table.
+    static void countingDefault(Grammar g) {
+        g.define(
+                "CREATE FUNCTION counted() RETURNS int LANGUAGE sql AS 'UPDATE %s SET n = n + 1 WHERE id = 1 RETURNING n'"
+                        .formatted(g.anyTable()));
+        g.define("CREATE TABLE invoice (id int, r int, u int, n int DEFAULT counted())");
+        g.schema.tables().add("invoice");
+        g.rule(
+                "write",
+                "INSERT INTO invoice VALUES ({key}){returning}",
+                "COPY invoice (id) FROM STDIN < {old} {new}");
+    }
+}
