@@ -41,13 +41,19 @@ public final class ConstraintChanges {
             TableBuilder builder,
             TableDescriptor table,
             DdlSession session) {
-        if (add.constraint().name() != null) {
-            refuseTaken(table, add.constraint().name().text());
-        }
         if (add.constraint() instanceof Constraint.Key key && key.usingIndex() != null) {
             indexes.adopt(
                     key, IndexAdoption.find(key, key.usingIndex(), table, session), table, session);
             return;
+        }
+        if (add.constraint() instanceof Constraint.Key key && key.primary()) {
+            IndexChanges.refuseSecondPrimaryKey(table, key.position());
+        }
+        if (add.constraint().name() != null) {
+            boolean hasIndex =
+                    add.constraint() instanceof Constraint.Key
+                            || add.constraint() instanceof Constraint.Exclude;
+            refuseTaken(table, add.constraint().name().text(), hasIndex);
         }
         if (add.constraint() instanceof Constraint.Exclude exclude) {
             new ExclusionChanges(indexes, session).add(exclude, table);
@@ -237,13 +243,13 @@ public final class ConstraintChanges {
                             + found.name()
                             + "\" does not exist");
         }
-        refuseTaken(found, to);
         SchemaTransaction changes = session.changes();
         boolean isKey = found.indexes().stream().anyMatch(index -> from.equals(index.constraint()));
         if (isKey && changes.known().isTaken(found.schema(), to)) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_TABLE, "relation \"" + to + "\" already exists");
         }
+        refuseTaken(found, to);
         changes.takeOver(List.of(found));
         TableDescriptor table = TableChanges.current(changes, found);
         List<CheckDescriptor> checks = new ArrayList<>(table.checks());
@@ -261,6 +267,16 @@ public final class ConstraintChanges {
         List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
         secondary.replaceAll(index -> index.name().equals(from) ? index.withName(to) : index);
         return renamed.withSecondary(secondary);
+    }
+
+    /// Checks the name of a new constraint. As in PostgreSQL, a clash of its index is reported first.
+    private static void refuseTaken(TableDescriptor table, String name, boolean hasIndex) {
+        if (hasIndex
+                && table.indexes().stream().anyMatch(index -> name.equals(index.constraint()))) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_TABLE, "relation \"" + name + "\" already exists");
+        }
+        refuseTaken(table, name);
     }
 
     static void refuseTaken(TableDescriptor table, String name) {

@@ -314,7 +314,7 @@ public final class IndexChanges {
         TableRewrites.rekey(before, keyedBy(primary, before), session);
     }
 
-    private static void refuseSecondPrimaryKey(TableDescriptor table, int position) {
+    static void refuseSecondPrimaryKey(TableDescriptor table, int position) {
         if (!table.hasHiddenRowId()) {
             throw new QuorateException(
                             ErrorCode.INVALID_TABLE_DEFINITION,
