@@ -224,6 +224,7 @@ enum Difference {
             Pattern.compile("TRUNCATE|DROP TABLE|RENAME|DETACH| TYPE |VIEW|random");
     private static final Pattern KEEPS_ROWS =
             Pattern.compile(" ADD |DROP (CONSTRAINT|INDEX|TRIGGER)|PARTITION OF|FUNCTION");
+    private static final Pattern CALLS_FUNCTION = Pattern.compile("^SELECT \\w+\\(\\d*\\)$");
     private static final Pattern EDITS_LARGE_OBJECT = Pattern.compile("lo_put|lowrite|lo_truncate");
 
     /// Statements that may wait, but neither change nor lock a row.
@@ -259,6 +260,7 @@ enum Difference {
     }
 
     /// Whether it failed because a migration came between a query and the first write, which locks the query's tables.
+    /// A stable function also locks after its snapshot. PostgreSQL then finds a rewritten table empty.
     private static boolean locksTooLate(History history, Event event) {
         if (event.failedWith("40P01")) {
             return history.has(other ->
@@ -267,7 +269,10 @@ enum Difference {
                             && meetsDdl(history, other));
         }
         return event.failedWith("40001")
-                && followsUnlockedQuery(history, event)
+                && (followsUnlockedQuery(history, event)
+                        || (event.waited()
+                                && event.matches(CALLS_FUNCTION)
+                                && event.step().kind() == Kind.QUERY))
                 && concurrentDdl(history, event)
                         .filter(history::commits)
                         .flatMap(ddl -> history.transactionOf(ddl).stream())
