@@ -89,6 +89,9 @@ public interface BodyRunner extends AutoCloseable {
     /// Parses a text and gives each of its statements to `action`. They are counted as memory meanwhile.
     void forEachStatement(String script, Consumer<BodyStatement> action);
 
+    /// Locks the tables and views that a query or a change of rows names, for the schema change that defines the routine.
+    void lockTables(BodyStatement statement, Variables variables);
+
     /// Binds a query or a change of rows without running it. Null if it returns no rows, or is of another kind.
     @Nullable List<OutputColumn> describe(BodyStatement statement, Variables variables);
 

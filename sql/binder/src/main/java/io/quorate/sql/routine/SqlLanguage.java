@@ -60,6 +60,7 @@ public final class SqlLanguage implements Language {
                     new ParameterVariables(routine, new Object[routine.inputs().size()]);
             List<OutputColumn> columns = null;
             for (BodyStatement statement : body.statements) {
+                runner.lockTables(statement, parameters);
                 columns = runner.describe(statement, parameters);
             }
             body.resultOf(routine, runner, columns);

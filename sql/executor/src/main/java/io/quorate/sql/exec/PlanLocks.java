@@ -2,6 +2,7 @@ package io.quorate.sql.exec;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.access.RequiredPrivileges;
+import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
 import io.quorate.sql.exec.NestedTables.Lock;
@@ -99,6 +100,23 @@ public record PlanLocks(
                         .anyMatch(parent ->
                                 table.inheritance().parents().contains(parent.oid())
                                         && isNamedOrBelow(parent, plan, privileges));
+    }
+
+    /// The locks of a statement that is bound but not planned: those on the tables and views that it names.
+    public static List<Lock> ofNames(BoundStatement statement, RequiredPrivileges privileges) {
+        TableLockMode writing =
+                statement instanceof BoundStatement.BoundQuery
+                        ? TableLockMode.ROW_SHARE
+                        : TableLockMode.ROW_EXCLUSIVE;
+        return privileges.named().stream()
+                .map(RequiredPrivileges.Named::oid)
+                .map(oid ->
+                        new Lock(
+                                oid,
+                                privileges.needsWriteAccessTo(oid)
+                                        ? writing
+                                        : TableLockMode.ACCESS_SHARE))
+                .toList();
     }
 
     /// For a run that cannot lock on demand.

@@ -479,8 +479,13 @@ public final class SchemaTransaction {
 
     /// Keeps schema changes away from a table or view whose definition the statement copies.
     public void lockToRead(long relation) {
+        lockToUse(relation, TableLockMode.ACCESS_SHARE);
+    }
+
+    /// As [#lockToRead], in any mode of a query or a change of rows.
+    public void lockToUse(long relation, TableLockMode mode) {
         if (definitionIn(overlay.base(), relation) != null) {
-            lockCurrent(List.of(relation), TableLockMode.ACCESS_SHARE);
+            lockCurrent(List.of(relation), mode);
         }
     }
 

@@ -206,6 +206,17 @@ final class Body implements BodyRunner {
     }
 
     @Override
+    public void lockTables(BodyStatement statement, Variables variables) {
+        if (!StatementKinds.hasPlan(statement.tree())) {
+            return;
+        }
+        bind((BodyPlan) statement, session.schema(), variables)
+                .namedLocks()
+                .forEach(lock ->
+                        transactions.starter().changes().lockToUse(lock.table(), lock.mode()));
+    }
+
+    @Override
     public @Nullable List<OutputColumn> describe(BodyStatement statement, Variables variables) {
         if (!StatementKinds.hasPlan(statement.tree())) {
             return null;

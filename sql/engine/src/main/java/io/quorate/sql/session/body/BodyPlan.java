@@ -11,6 +11,8 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads.Recorded;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.NestedTables;
+import io.quorate.sql.exec.PlanLocks;
 import io.quorate.sql.nested.BodyExpression;
 import io.quorate.sql.nested.BodyStatement;
 import io.quorate.sql.nested.BodyType;
@@ -221,6 +223,10 @@ final class BodyPlan implements BodyStatement, BodyExpression {
 
         BoundStatement statement() {
             return recorded.result().statement();
+        }
+
+        List<NestedTables.Lock> namedLocks() {
+            return PlanLocks.ofNames(statement(), recorded.result().privileges());
         }
 
         /// Checks the privileges of a simple expression, which then serves until names or the role change.
