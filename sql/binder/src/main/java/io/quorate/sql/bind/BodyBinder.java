@@ -99,7 +99,7 @@ public final class BodyBinder {
         List<OutputColumn> columns = null;
         for (StoredQuery stored : body.statements()) {
             BoundStatement bound =
-                    resolve(Parser.parseStatement(stored.sql()), body.isBound() ? stored : null)
+                    resolve(TextBodies.parse(stored.sql()), body.isBound() ? stored : null)
                             .bound()
                             .statement();
             columns = bound.returnsRows() ? bound.columns() : null;
@@ -216,6 +216,6 @@ public final class BodyBinder {
     }
 
     private static List<Statement> parsed(Standard body) {
-        return body.texts().stream().map(Parser::parseStatement).toList();
+        return body.texts().stream().map(TextBodies::parse).toList();
     }
 }

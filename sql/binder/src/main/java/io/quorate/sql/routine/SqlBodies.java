@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.source.ParsedStatement;
+import io.quorate.sql.stored.TextBodies;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +26,7 @@ public final class SqlBodies {
         return routine.body() instanceof RoutineDescriptor.Standard standard
                 ? standard.texts().stream()
                         .map(text ->
-                                new ParsedStatement(
-                                        Parser.parseStatement(text), text, 0, text.length()))
+                                new ParsedStatement(TextBodies.parse(text), text, 0, text.length()))
                         .toList()
                 : Parser.parseScript(((RoutineDescriptor.Source) routine.body()).text());
     }

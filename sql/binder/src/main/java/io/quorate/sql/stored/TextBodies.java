@@ -55,6 +55,13 @@ public final class TextBodies {
                 AstPrinter.statement((Statement) writer.visit(statement)), writer.relations);
     }
 
+    /// Parses a stored statement for binding. Users' types are oids there, so a plain name means a built-in type.
+    public static Statement parse(String text) {
+        return Trees.rewrite(
+                Parser.parseStatement(text),
+                node -> node instanceof TypeName type ? BuiltInNames.qualified(type) : node);
+    }
+
     /// Whether each name of a statement means the same in two schemas. A `*` may gain columns if no output moves.
     public static boolean resolvesAlike(Statement statement, Resolution before, Resolution after) {
         List<Node> nodes = new ArrayList<>();

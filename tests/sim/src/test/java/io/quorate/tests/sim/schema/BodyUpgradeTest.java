@@ -17,6 +17,28 @@ final class BodyUpgradeTest {
     }
 
     @Test
+    void aTextBodyKeepsABuiltInTypeThatAUsersTypeHides() {
+        scenario.startAs(new VersionRange(2, 3));
+        Connection old = scenario.connect(1);
+        old.run(
+                """
+                CREATE TABLE t AS SELECT 'b a' AS words; \
+                CREATE FUNCTION inlined(words text) RETURNS text RETURN words::tsvector::text; \
+                CREATE FUNCTION called() RETURNS text RETURN (SELECT words::tsvector::text FROM t); \
+                CREATE DOMAIN tsvector AS text; \
+                CREATE FUNCTION own() RETURNS text RETURN 'b a'::tsvector::text
+                """);
+        scenario.upgrade();
+        Connection client = scenario.connect(2);
+        String calls = "SELECT inlined('b a'), called(), own()";
+        assertThat(client.query(calls)).isEqualTo("'a' 'b'|'a' 'b'|b a");
+        assertThat(client.query("SELECT pg_get_functiondef('called'::regproc)"))
+                .contains("pg_catalog.tsvector");
+        client.run("ALTER TABLE t RENAME words TO renamed");
+        assertThat(client.query(calls)).isEqualTo("'a' 'b'|'a' 'b'|b a");
+    }
+
+    @Test
     void aRestoredBodyIgnoresColumnsThatWereAddedMeanwhile() {
         scenario.startAs(new VersionRange(2, 3));
         scenario.followHistoryRetention();
