@@ -100,6 +100,7 @@ public enum ClusterFeature {
     GLIBC_LOCALES(5, "a locale with the C library's order of punctuation"),
     JSON_PATH_CLASSES(5, "a JSON path with the character classes of a locale"),
     WRITER_IDS(5, "a transaction id other than the start"),
+    CHECKED_MODIFIERS(5, "a record that the types of a table have been checked"),
     ;
 
     private final int since;

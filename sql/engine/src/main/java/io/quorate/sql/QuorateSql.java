@@ -712,7 +712,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                     new SqlSession(services, forwarding, login, settings, () -> {})) {
                 session.yieldInDeadlocks();
                 opened.accept(session);
-                session.changeSchema("upgrading partitions", true, change);
+                session.changeSchema("upgrading a table", true, change);
             }
         }
     }

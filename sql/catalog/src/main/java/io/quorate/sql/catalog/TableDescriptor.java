@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// @param replicas how many its rows are to have; 0 for the cluster's default
 /// @param disabledForeignKeys the oids of the keys, from or to this table, that neither check nor act on changes of its rows
 /// @param rowsChangedIn the last version whose transaction also changed rows, under an exclusive lock; 0 for none
+/// @param modifiersChecked whether the upgrade need not look for columns that an earlier release made too narrow
 public record TableDescriptor(
         long oid,
         String schema,
@@ -70,7 +71,8 @@ public record TableDescriptor(
         RowSecurity rowSecurity,
         TablePlacement placement,
         List<Long> disabledForeignKeys,
-        int rowsChangedIn)
+        int rowsChangedIn,
+        boolean modifiersChecked)
         implements Relation, CatalogObject.InSchema {
 
     /// A table's row type has the table's oid, and arrays of it that oid plus this.
@@ -437,6 +439,11 @@ public record TableDescriptor(
     /// The same version, noting that its transaction also changed rows.
     public TableDescriptor withChangedRows() {
         return sameVersion().set(TableDescriptor::rowsChangedIn).to(version).build();
+    }
+
+    /// The same version, with [#modifiersChecked] set.
+    public TableDescriptor withModifiersChecked() {
+        return sameVersion().set(TableDescriptor::modifiersChecked).to(true).build();
     }
 
     /// Keeps the version: rows written before a block are valid after it, unless a change commits.

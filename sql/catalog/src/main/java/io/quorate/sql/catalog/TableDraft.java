@@ -49,7 +49,8 @@ public final class TableDraft {
                         RowSecurity.NONE,
                         TablePlacement.NONE,
                         List.of(),
-                        0));
+                        0,
+                        false));
     }
 
     TableDraft(TableDescriptor previous) {

@@ -1,7 +1,6 @@
 package io.quorate.sql.integrity;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.check.Check;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -10,8 +9,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Deparser;
-import io.quorate.sql.type.CastContext;
-import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.cast.Casts;
@@ -52,7 +49,7 @@ record CheckedRows(
         for (int i = 0; i < columns.size(); i++) {
             ColumnDescriptor column = columns.get(i);
             // A materialized view is restored from its query, so its modifiers limit nothing.
-            if (table().query() == null && !fits(column.type(), stored.values()[i])) {
+            if (table().query() == null && !Casts.fitsModifier(column.type(), stored.values()[i])) {
                 throw corrupt(
                                 "a value of column \"%s\" does not fit its type %s"
                                         .formatted(column.name(), column.type().format()),
@@ -84,25 +81,6 @@ record CheckedRows(
                 throw corrupt(error.message(), stored).withObject(error.object());
             }
             throw error;
-        }
-    }
-
-    /// Whether a restore would keep the value: the type's length, precision or scale neither refuses nor changes it.
-    private boolean fits(SqlType type, @Nullable Object value) {
-        if (value == null || type.typmod() < 0) {
-            return true;
-        }
-        Coercion assignment =
-                Check.present(
-                        Casts.find(type.withTypmod(-1), type, CastContext.ASSIGNMENT),
-                        "a type takes its own values");
-        try {
-            return !differ(type.withTypmod(-1), value, assignment.apply(value, format));
-        } catch (QuorateException error) {
-            if (!error.code().sqlState().startsWith("22")) {
-                throw error;
-            }
-            return false;
         }
     }
 

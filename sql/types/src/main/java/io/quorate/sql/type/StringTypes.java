@@ -24,8 +24,13 @@ public final class StringTypes {
             return value;
         }
         int length = Typmods.length(type.typmod());
-        String cut = cut(type, value, length, explicit);
-        return cut + " ".repeat(Math.max(0, length - cut.codePointCount(0, cut.length())));
+        return padBpchar(type, cut(type, value, length, explicit));
+    }
+
+    /// Pads a value to the type's length. A longer one, which releases before 0.4.0 could store, stays whole.
+    public static String padBpchar(SqlType type, String value) {
+        int length = type.typmod() < 0 ? 0 : Typmods.length(type.typmod());
+        return value + " ".repeat(Math.max(0, length - value.codePointCount(0, value.length())));
     }
 
     private static String cut(SqlType type, String value, int lengthMax, boolean explicit) {

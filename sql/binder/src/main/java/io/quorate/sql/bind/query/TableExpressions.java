@@ -21,6 +21,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -128,8 +129,13 @@ public final class TableExpressions {
     public Expr generated(Expression expression, ColumnDescriptor column, TableDescriptor table) {
         ExpressionBinder expressions =
                 new ExpressionBinder(binding, scopeOf(table), Place.GENERATED);
-        return coercer.toColumn(
-                expressions.bind(expression), column.type(), column.name(), expression.position());
+        Expr value = expressions.bind(expression);
+        // An index limits no value, even if an earlier release stored too narrow a type for it.
+        SqlType type =
+                column.isHidden() && value.type().typmod() < 0
+                        ? column.type().withTypmod(-1)
+                        : column.type();
+        return coercer.toColumn(value, type, column.name(), expression.position());
     }
 
     /// The columns of a table, over its row.

@@ -61,6 +61,9 @@ public final class DescriptorCodec {
     /// Of a table whose rows were changed together with its definition, from cluster version 5 on.
     private static final int WITH_CHANGED_ROWS = 20;
 
+    /// Of a table with [TableDescriptor#modifiersChecked], from cluster version 5 on.
+    private static final int WITH_CHECKED_MODIFIERS = 21;
+
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
 
@@ -194,11 +197,17 @@ public final class DescriptorCodec {
         if (version >= WITH_CHANGED_ROWS) {
             out.putVarInt(table.rowsChangedIn());
         }
+        if (version >= WITH_CHECKED_MODIFIERS) {
+            out.putBoolean(table.modifiersChecked());
+        }
         return out.toSlice();
     }
 
     /// The oldest version that has all parts of the table.
     private static int versionOf(TableDescriptor table) {
+        if (table.modifiersChecked()) {
+            return WITH_CHECKED_MODIFIERS;
+        }
         if (table.rowsChangedIn() != 0) {
             return WITH_CHANGED_ROWS;
         }
@@ -276,7 +285,8 @@ public final class DescriptorCodec {
                 version >= WITH_ROW_SECURITY ? PartCodecs.ROW_SECURITY.read(in) : RowSecurity.NONE,
                 version >= WITH_PLACEMENT ? PartCodecs.PLACEMENT.read(in) : TablePlacement.NONE,
                 version >= WITH_DISABLED_KEYS ? readList(in, ByteReader::getVarLong) : List.of(),
-                version >= WITH_CHANGED_ROWS ? in.getVarInt() : 0);
+                version >= WITH_CHANGED_ROWS ? in.getVarInt() : 0,
+                version >= WITH_CHECKED_MODIFIERS && in.getBoolean());
     }
 
     public static ByteSlice write(ViewDescriptor view) {
@@ -399,12 +409,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_CHANGED_ROWS) {
+        if (version < 1 || version > WITH_CHECKED_MODIFIERS) {
             throw new CorruptBytes(
                     "a descriptor of version "
                             + version
                             + ", this release reads 1 to "
-                            + WITH_CHANGED_ROWS);
+                            + WITH_CHECKED_MODIFIERS);
         }
         return version;
     }

@@ -142,6 +142,7 @@ public final class CatalogVersions {
         required.addIf(
                 !table.disabledForeignKeys().isEmpty(), ClusterFeature.DISABLED_FOREIGN_KEYS);
         required.addIf(table.rowsChangedIn() != 0, ClusterFeature.ROWS_CHANGED_WITH_SCHEMA);
+        required.addIf(table.modifiersChecked(), ClusterFeature.CHECKED_MODIFIERS);
         TablePlacement placement = table.placement();
         required.addIf(
                 placement.colocate() != null || placement.colocationGroup() != null,

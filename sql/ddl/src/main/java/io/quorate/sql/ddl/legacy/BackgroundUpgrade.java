@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
@@ -36,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs [PartitionUpgrade] on the tables of all databases, one at a time, on the node that hosts the table locks. The catalog
-/// is its only durable state, so after a crash any node goes on.
+/// Runs [PartitionUpgrade] and [NarrowColumns] on the tables of all databases, one at a time, on the node that hosts the table
+/// locks. No table needs both. The catalog is its only durable state, so after a crash any node goes on.
 ///
 /// An attempt keeps the table's writers out, so it yields to the application. It does not begin beside an old transaction,
 /// never causes a deadlock error, and is cancelled once it has made another session wait for [#STALL_NANOS_MAX].
@@ -71,6 +72,7 @@ public final class BackgroundUpgrade implements JobSource {
     private final Map<Long, Pending> pending = new TreeMap<>();
 
     private long seenVersion = -1;
+    private int seenClusterVersion;
 
     /// What the upgrade needs of the SQL engine.
     public interface Sessions {
@@ -97,6 +99,9 @@ public final class BackgroundUpgrade implements JobSource {
         volatile long dueNanos;
         long pauseNanos = PAUSE_NANOS_MIN;
         @Nullable String reported;
+
+        /// The result of the scan for narrow columns, which later attempts reuse; null before it.
+        @Nullable List<ColumnDescriptor> narrow;
 
         Pending(TableDescriptor table, long nowNanos) {
             this.table = table;
@@ -129,11 +134,12 @@ public final class BackgroundUpgrade implements JobSource {
             return List.of();
         }
         long now = env.clock().nanos();
-        if (catalog.version() != seenVersion) {
+        if (catalog.version() != seenVersion || env.clusterVersion() != seenClusterVersion) {
+            seenClusterVersion = env.clusterVersion();
             seenVersion = catalog.version();
             pending.values().removeIf(each -> !isCurrent(each.table, catalog));
             for (TableDescriptor table : catalog.tables()) {
-                if (table.partitioning() != null) {
+                if (needsUpgrade(table)) {
                     pending.putIfAbsent(table.oid(), new Pending(table, now));
                 }
             }
@@ -141,13 +147,19 @@ public final class BackgroundUpgrade implements JobSource {
         return pending.values().stream()
                 .filter(each -> each.dueNanos - now <= 0)
                 .sorted(Comparator.comparingLong(each -> each.dueNanos - now))
-                .map(next -> new Due("partitions " + next.table.oid(), () -> run(next)))
+                .map(next -> new Due(subject(next.table) + " " + next.table.oid(), () -> run(next)))
                 .toList();
     }
 
-    private static boolean isCurrent(TableDescriptor table, Catalog catalog) {
+    private boolean needsUpgrade(TableDescriptor table) {
+        return table.partitioning() != null
+                || (ClusterFeature.CHECKED_MODIFIERS.isActive(env)
+                        && !NarrowColumns.candidates(table).isEmpty());
+    }
+
+    private boolean isCurrent(TableDescriptor table, Catalog catalog) {
         TableDescriptor now = catalog.table(table.oid());
-        return now != null && now.version() == table.version();
+        return now != null && now.version() == table.version() && needsUpgrade(now);
     }
 
     private void run(Pending next) {
@@ -157,7 +169,7 @@ public final class BackgroundUpgrade implements JobSource {
         }
         Schema schema = catalog.schema(catalog.databaseOfTable(next.table.oid(), Catalog.SHARED));
         try {
-            if (!env.tasks().attempt("partition-upgrade", () -> attempt(next, schema))) {
+            if (!env.tasks().attempt("table-upgrade", () -> attempt(next, schema))) {
                 next.pauseNanos = PAUSE_NANOS_MAX;
                 report(next, schema, "an internal error, see the log");
             }
@@ -169,27 +181,16 @@ public final class BackgroundUpgrade implements JobSource {
     private void attempt(Pending next, Schema schema) {
         long began = env.clock().nanos();
         try {
-            // It may hold the table, or have a snapshot from which it could not write there
-            // afterwards.
-            if (sessions.oldestTransactionMicros(schema.databaseOid()) < OLD_TRANSACTION_MICROS) {
-                requireSpace(next.table, schema);
-                jobs.run(
-                        new JobSpec(
-                                JobSpec.Kind.CONVERSION,
-                                "partitions of " + next.table.schema() + "." + next.table.name(),
-                                schema.databaseOid(),
-                                0),
-                        job -> {
-                            job.report("copying rows", 0, 0);
-                            convert(next.table, schema);
-                            return true;
-                        });
+            if (next.table.partitioning() != null
+                    ? tryConvert(next.table, schema)
+                    : tryWiden(next, schema)) {
                 return;
             }
         } catch (QuorateException error) {
             String state = error.code().sqlState();
             log.info(
-                    "partitions are not upgraded table={} sqlstate={} reason=\"{}\"",
+                    "{} are not upgraded table={} sqlstate={} reason=\"{}\"",
+                    subject(next.table),
                     next.table.name(),
                     state,
                     error.message());
@@ -207,6 +208,69 @@ public final class BackgroundUpgrade implements JobSource {
         }
     }
 
+    /// An old transaction may hold the table, or have a snapshot from which it could not write there afterwards.
+    private boolean hasOldTransaction(Schema schema) {
+        return sessions.oldestTransactionMicros(schema.databaseOid()) >= OLD_TRANSACTION_MICROS;
+    }
+
+    private boolean tryConvert(TableDescriptor table, Schema schema) {
+        if (hasOldTransaction(schema)) {
+            return false;
+        }
+        requireSpace(table, schema);
+        runJob(table, schema, "copying rows", () -> convert(table, schema));
+        return true;
+    }
+
+    private boolean tryWiden(Pending next, Schema schema) {
+        TableDescriptor table = next.table;
+        if (next.narrow == null) {
+            Consumer<DdlSession> scan = session -> next.narrow = NarrowColumns.find(table, session);
+            runJob(table, schema, "checking values", () -> asOwner(table, schema, scan));
+        }
+        List<ColumnDescriptor> narrow = Check.present(next.narrow, "the scan has ended");
+        if (narrow.isEmpty()) {
+            markChecked(table);
+            return true;
+        }
+        if (hasOldTransaction(schema)) {
+            return false;
+        }
+        Consumer<DdlSession> widen = session -> NarrowColumns.widen(table, narrow, session);
+        runJob(table, schema, "widening columns", () -> asOwner(table, schema, widen));
+        String oldTypes =
+                narrow.stream()
+                        .map(each -> "\"%s\" was %s".formatted(each.name(), each.type().format()))
+                        .collect(Collectors.joining(", "));
+        Events.warning(
+                env,
+                "upgrade",
+                describe(table, schema) + " were too narrow and have been widened: " + oldTypes);
+        return true;
+    }
+
+    /// Takes no lock on the table. A concurrent change of it may overwrite the mark, which only repeats the scan.
+    private void markChecked(TableDescriptor table) {
+        schemas.inBackground(publisher ->
+                publisher.publish(change -> {
+                    TableDescriptor now = change.working().table(table.oid());
+                    if (now != null && now.version() == table.version()) {
+                        change.put(now.withModifiersChecked());
+                    }
+                }));
+    }
+
+    private void runJob(TableDescriptor table, Schema schema, String phase, Runnable work) {
+        String description = subject(table) + " of " + table.schema() + "." + table.name();
+        jobs.run(
+                new JobSpec(JobSpec.Kind.CONVERSION, description, schema.databaseOid(), 0),
+                job -> {
+                    job.report(phase, 0, 0);
+                    work.run();
+                    return true;
+                });
+    }
+
     private void requireSpace(TableDescriptor table, Schema schema) {
         Long bytes = sessions.bytesOf(table, schema);
         if (bytes == null) {
@@ -219,8 +283,8 @@ public final class BackgroundUpgrade implements JobSource {
         }
     }
 
-    /// Runs as the table's owner, because a partition key may call a user's function.
-    private void convert(TableDescriptor table, Schema schema) {
+    /// Runs as the table's owner, because a partition key or an index may call a user's function.
+    private void asOwner(TableDescriptor table, Schema schema, Consumer<DdlSession> change) {
         RoleDescriptor owner =
                 Check.present(
                         RoleDirectory.find(schema, Acls.owner(schema, table.oid())),
@@ -233,12 +297,16 @@ public final class BackgroundUpgrade implements JobSource {
                     session ->
                             env.tasks()
                                     .start(
-                                            "partition-upgrade-watch",
+                                            "table-upgrade-watch",
                                             Cancellation.shared(env, () -> watch(session, ended))),
-                    session -> PartitionUpgrade.runUnattended(table.oid(), session));
+                    change);
         } finally {
             ended.complete(true);
         }
+    }
+
+    private void convert(TableDescriptor table, Schema schema) {
+        asOwner(table, schema, session -> PartitionUpgrade.runUnattended(table.oid(), session));
         Catalog after = schemas.catalog();
         for (TablePart part : TablePart.of(table)) {
             TableDescriptor partition = after.table(part.oid());
@@ -288,19 +356,22 @@ public final class BackgroundUpgrade implements JobSource {
     private void report(Pending failed, Schema schema, String reason) {
         if (!reason.equals(failed.reported)) {
             failed.reported = reason;
-            Events.warning(
-                    env,
-                    "upgrade",
-                    "%s still share its storage (%s); run %s there"
-                            .formatted(
-                                    describe(failed.table, schema),
-                                    reason,
-                                    PartitionUpgrade.COMMAND));
+            String state =
+                    failed.table.partitioning() != null
+                            ? "still share its storage (%s); run %s there"
+                                    .formatted(reason, PartitionUpgrade.COMMAND)
+                            : "may still be too narrow (%s); run ADMIN CHECK TABLE there"
+                                    .formatted(reason);
+            Events.warning(env, "upgrade", describe(failed.table, schema) + " " + state);
         }
     }
 
+    private static String subject(TableDescriptor table) {
+        return table.partitioning() != null ? "partitions" : "column types";
+    }
+
     private static String describe(TableDescriptor table, Schema schema) {
-        return "the partitions of table \"%s.%s\" in database \"%s\""
-                .formatted(table.schema(), table.name(), schema.database().name());
+        return "the %s of table \"%s.%s\" in database \"%s\""
+                .formatted(subject(table), table.schema(), table.name(), schema.database().name());
     }
 }

@@ -86,7 +86,7 @@ final class CatalogDiff {
         return new CatalogDiff(before, after, CatalogDiff::isIdentical).compute();
     }
 
-    /// Of committed changes. Statistics and write blocks do not count.
+    /// Of committed changes. Statistics, write blocks and the check of modifiers do not count.
     static Footprint ofCommitted(Catalog before, Catalog after) {
         return new CatalogDiff(before, after, CatalogDiff::isEquivalent).compute();
     }
@@ -102,7 +102,7 @@ final class CatalogDiff {
 
     private static Object definition(Object descriptor) {
         return descriptor instanceof TableDescriptor table
-                ? table.withStatistics(null).withBlockedIn(0)
+                ? table.withStatistics(null).withBlockedIn(0).withModifiersChecked()
                 : descriptor;
     }
 

@@ -540,12 +540,16 @@ public final class TableBuilder {
         for (PendingIndex index : plainIndexes) {
             secondary.add(plainIndex(index, keyId++));
         }
-        return new TableDraft(tableOid, schemaName, tableName)
-                .columns(columns)
-                .primary(primary)
-                .secondary(secondary)
-                .nextColumnId(nextColumnId)
-                .build();
+        TableDescriptor table =
+                new TableDraft(tableOid, schemaName, tableName)
+                        .columns(columns)
+                        .primary(primary)
+                        .secondary(secondary)
+                        .nextColumnId(nextColumnId)
+                        .build();
+        return session.changes().allows(ClusterFeature.CHECKED_MODIFIERS)
+                ? table.withModifiersChecked()
+                : table;
     }
 
     public List<CheckDescriptor> buildChecks(TableDescriptor table) {

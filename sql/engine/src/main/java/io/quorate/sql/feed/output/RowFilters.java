@@ -64,7 +64,8 @@ public record RowFilters(
                         RowSecurity.NONE,
                         TablePlacement.NONE,
                         List.of(),
-                        0);
+                        0,
+                        false);
         BindContext names = new BindContext(schema.get(), List.of(), SessionFormat.DEFAULT);
         ComputedColumns computed =
                 new ComputedColumns(planner.computed(table, binder.generatedOf(table, names)));

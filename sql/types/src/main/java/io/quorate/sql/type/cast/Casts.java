@@ -1,6 +1,7 @@
 package io.quorate.sql.type.cast;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.RangeTypes;
@@ -11,6 +12,8 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.Typmods;
 import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.sql.type.encoding.TypmodCoercion;
+import io.quorate.sql.type.value.Datums;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +31,21 @@ public final class Casts {
     private static final Map<Pair, CastRow> ROWS = readRows();
 
     private Casts() {}
+
+    /// Whether the type's length, precision or scale neither refuses nor rounds the value. Padding does not count.
+    public static boolean fitsModifier(SqlType type, @Nullable Object value) {
+        if (value == null || type.typmod() < 0) {
+            return true;
+        }
+        try {
+            return Datums.equal(type, value, TypmodCoercion.coerceToTypmod(type, value, false));
+        } catch (QuorateException error) {
+            if (!error.code().sqlState().startsWith("22")) {
+                throw error;
+            }
+            return false;
+        }
+    }
 
     /// The way to `target`, its modifier included, or null where the context allows none. From
     /// `unknown` there is a way to every type.

@@ -108,7 +108,7 @@ public final class KeyEncoding {
             case FLOAT8 -> doubleOf(reader.getLong());
             case NUMERIC -> NumericKey.decode(reader);
             case TEXT, VARCHAR, CHAR, NAME, UNKNOWN, VOID, CITEXT -> getText(reader);
-            case BPCHAR -> TypmodCoercion.coerceToTypmod(type, getText(reader), true);
+            case BPCHAR -> StringTypes.padBpchar(type, getText(reader));
             case BYTEA -> getGroups(reader);
             case INTERVAL -> getLength(reader);
             case JSONB -> JsonKey.decode(reader);
