@@ -206,7 +206,14 @@ public final class Grouping {
 
     private static boolean has(Scope.Table table, Expr.ColumnRef column) {
         return Stream.concat(table.row().stream(), table.hidden().stream())
-                .anyMatch(each -> each.expr().equals(column));
+                .anyMatch(each -> reads(each, column));
+    }
+
+    /// A table's column is its slot, or for a saved `tid` a check of that slot.
+    private static boolean reads(Scope.Column column, Expr.ColumnRef slot) {
+        return column.expr().equals(slot)
+                || (column.expr() instanceof Expr.Call check
+                        && check.children().equals(List.of(slot)));
     }
 
     private RuntimeException ungrouped(Expr.ColumnRef column, Inside inside) {
@@ -233,7 +240,7 @@ public final class Grouping {
     private String nameOf(Expr.ColumnRef column) {
         for (Scope.Table table : scope.tables()) {
             for (Scope.Column each : table.columns()) {
-                if (each.expr().equals(column)) {
+                if (reads(each, column)) {
                     return each.display();
                 }
             }
