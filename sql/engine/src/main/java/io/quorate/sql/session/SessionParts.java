@@ -231,7 +231,9 @@ final class SessionParts implements AutoCloseable {
                     () ->
                             ClusterActivity.gather(
                                     services.env(), services.sessions(), services.locks()),
-                    services.sequences()::position,
+                    sequence ->
+                            services.sequences()
+                                    .position(session.transactions().guard().newestOf(sequence)),
                     session.usage()::read,
                     session.transactions().clock().transactionMicros(),
                     session::searchPath,

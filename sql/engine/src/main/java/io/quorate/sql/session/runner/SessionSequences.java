@@ -244,7 +244,7 @@ public final class SessionSequences {
     @Nullable Long lastOfAnySession(Schema schema, long oid) {
         SequenceDescriptor sequence = find(schema, oid);
         requireEither(Right.USAGE, Right.SELECT, sequence);
-        SequencePosition at = sequences.position(sequence);
+        SequencePosition at = sequences.position(session.transactions().guard().newestOf(sequence));
         return at.called() ? (Long) at.value() : null;
     }
 

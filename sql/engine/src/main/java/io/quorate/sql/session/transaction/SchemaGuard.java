@@ -192,16 +192,25 @@ public final class SchemaGuard {
         long waits = locks.waits();
         lock(new NestedTables.Lock(bound.oid(), TableLockMode.ROW_EXCLUSIVE));
         catchUpAfter(waits);
-        SchemaTransaction own = active.changes();
-        Catalog newest =
-                own != null && own.isOpen() ? own.over(schemas.catalog()) : schemas.catalog();
-        SequenceDescriptor sequence =
-                newest.objects(temporary.database()).sequences().get(bound.oid());
+        SequenceDescriptor sequence = findNewest(bound);
         if (sequence == null) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_TABLE, "relation \"" + bound.name() + "\" does not exist");
         }
         return sequence;
+    }
+
+    /// The definition whose counter has the sequence's position now; `bound` for a temporary or dropped sequence. Takes no lock.
+    public SequenceDescriptor newestOf(SequenceDescriptor bound) {
+        SequenceDescriptor newest = findNewest(bound);
+        return newest == null ? bound : newest;
+    }
+
+    private @Nullable SequenceDescriptor findNewest(SequenceDescriptor bound) {
+        SchemaTransaction own = active.changes();
+        Catalog newest =
+                own != null && own.isOpen() ? own.over(schemas.catalog()) : schemas.catalog();
+        return newest.objects(temporary.database()).sequences().get(bound.oid());
     }
 
     /// Whether this schema is the node's newest, and leased.
