@@ -71,6 +71,10 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private volatile Timestamp commitLimit = Timestamp.ZERO;
     private long waits;
     private boolean detectsDeadlocks = true;
+
+    /// Whether the session is waiting in [#upgradeReads].
+    private boolean isUpgrading;
+
     private volatile @Nullable InternalTransaction transaction;
     private volatile @Nullable Thread thread;
 
@@ -211,8 +215,31 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
                     rollbackTo(mark);
                     next = 0;
                 }
-                lock(read.tag(), TableLockMode.ACCESS_SHARE, Scope.TRANSACTION);
+                awaitUpgrade(read.tag());
             }
+        }
+    }
+
+    /// Waits for a schema change that has passed a READ lock. If that change also waits for this session, the lock comes too
+    /// late: this transaction has written nothing, so it fails and the change goes on.
+    private void awaitUpgrade(LockTag tag) {
+        isUpgrading = true;
+        try {
+            lock(tag, TableLockMode.ACCESS_SHARE, Scope.TRANSACTION);
+        } catch (QuorateException error) {
+            if (error.code() != ErrorCode.DEADLOCK_DETECTED) {
+                throw error;
+            }
+            throw new QuorateException(
+                            ErrorCode.SERIALIZATION_FAILURE,
+                            "could not serialize access due to a concurrent schema change")
+                    .withDetail(
+                            "The transaction has read "
+                                    + tag.describe()
+                                    + ", and an open change of that relation waits for the transaction.")
+                    .withHint("Run the transaction again.");
+        } finally {
+            isUpgrading = false;
         }
     }
 
@@ -372,7 +399,9 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     }
 
     private LockWaiter newWaiter() {
-        Timestamp start = transactionStart();
+        // A waiter without a start is the victim of its cycle. An upgrade needs none, since it
+        // precedes all row locks.
+        Timestamp start = isUpgrading ? null : transactionStart();
         Waiter waiter = new Waiter(processId, start == null ? List.of() : List.of(start));
         return new LockWaiter(cluster, waiter, timeoutMillis.getAsLong(), detectsDeadlocks);
     }
