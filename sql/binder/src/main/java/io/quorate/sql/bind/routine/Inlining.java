@@ -21,6 +21,7 @@ import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -62,9 +63,32 @@ public final class Inlining {
                 body instanceof Expr.ColumnRef
                         || value instanceof Expr.ColumnRef
                         || value instanceof Expr.Correlated;
-        return isBare || !value.type().equals(call.type())
-                ? new Expr.Coalesce(List.of(value), call.type())
-                : value;
+        return withUnusedArguments(
+                isBare || !value.type().equals(call.type())
+                        ? new Expr.Coalesce(List.of(value), call.type())
+                        : value,
+                body,
+                call);
+    }
+
+    /// Keeps the arguments that the body ignores in dead branches, which the optimizer removes. Until then their columns
+    /// decide to which query an aggregate belongs, and which expression of GROUP BY the call matches.
+    private static Expr withUnusedArguments(Expr value, Expr body, Expr.Call call) {
+        BitSet used = Exprs.slots(body);
+        Expr never = Expr.Constant.nullOf(call.type());
+        Expr result = value;
+        for (int i = 0; i < call.children().size(); i++) {
+            Expr argument = call.children().get(i);
+            if (!used.get(i)
+                    && !(argument instanceof Expr.Constant || argument instanceof Expr.Parameter)) {
+                Expr unused = new Expr.IsNull(argument, false);
+                result =
+                        new Expr.Case(
+                                List.of(Expr.Constant.TRUE, result, unused, never, never),
+                                call.type());
+            }
+        }
+        return result;
     }
 
     /// Whether the call stays to check EXECUTE. In a definition nothing else does, and a query must spell an index expression
