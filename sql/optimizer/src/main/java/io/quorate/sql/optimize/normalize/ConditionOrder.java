@@ -4,6 +4,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.GuardedConditions;
 import io.quorate.sql.function.RoutineImplementation;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -22,11 +23,24 @@ public final class ConditionOrder {
     private ConditionOrder() {}
 
     /// Orders conjuncts that come from several clauses. Only a routine makes them change places, and it still
-    /// [guards][GuardedConditions] those that overtake it.
+    /// [guards][GuardedConditions] those that overtake it. A conjunct whose error cannot be deferred overtakes none.
     public static List<Expr> merged(List<Expr> conjuncts) {
-        return conjuncts.stream().anyMatch(Exprs::callsRoutine)
-                ? Exprs.conjuncts(cheapFirst(Exprs.and(conjuncts)))
-                : conjuncts;
+        if (conjuncts.stream().noneMatch(Exprs::callsRoutine)) {
+            return conjuncts;
+        }
+        record Ranked(Expr conjunct, double cost) {}
+        List<Ranked> ranked = new ArrayList<>();
+        double highest = 0;
+        for (Expr conjunct : conjuncts) {
+            double cost = cost(conjunct);
+            highest = Math.max(highest, cost);
+            boolean mayOvertake =
+                    GuardedConditions.canDeferError(conjunct)
+                            || !GuardedConditions.mayFail(conjunct);
+            ranked.add(new Ranked(conjunct, mayOvertake ? cost : highest));
+        }
+        ranked.sort(Comparator.comparingDouble(Ranked::cost));
+        return ranked.stream().map(Ranked::conjunct).toList();
     }
 
     static Expr cheapFirst(Expr condition) {
@@ -69,6 +83,6 @@ public final class ConditionOrder {
 
     /// The same for a list and for its padded form in a cached plan, which has 1, 4, 8, 16 … values.
     private static int listCost(int size) {
-        return size <= 1 ? 1 : size <= 4 ? 2 : size <= 8 ? 5 : LIST_COST_MAX;
+        return size <= 1 ? 1 : size <= 4 ? 2 : size <= 8 ? 5 : size <= 16 ? 9 : LIST_COST_MAX;
     }
 }
