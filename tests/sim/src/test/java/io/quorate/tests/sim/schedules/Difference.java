@@ -227,9 +227,9 @@ enum Difference {
     private static final Pattern CALLS_FUNCTION = Pattern.compile("^SELECT \\w+\\(\\d*\\)$");
     private static final Pattern EDITS_LARGE_OBJECT = Pattern.compile("lo_put|lowrite|lo_truncate");
 
-    /// Statements that may wait, but neither change nor lock a row.
+    /// Statements that may wait, but need not change or lock a row.
     private static final Pattern LEAVES_ROWS =
-            Pattern.compile("^(LOCK|SELECT (1 FROM pg_advisory|nextval|lo_lseek))");
+            Pattern.compile("^(LOCK|DO 'BEGIN IF|SELECT (1 FROM pg_advisory|nextval|lo_lseek))");
 
     /// The history without this difference; an equal one if it does not apply.
     abstract History remove(History history, Oracle oracle);
@@ -262,22 +262,27 @@ enum Difference {
     /// Whether it failed because a migration came between a query and the first write, which locks the query's tables.
     /// A stable function also locks after its snapshot. PostgreSQL then finds a rewritten table empty.
     private static boolean locksTooLate(History history, Event event) {
-        if (event.failedWith("40P01")) {
-            return history.has(other ->
-                    other.isRunningAt(event.end())
-                            && followsUnlockedQuery(history, other)
-                            && meetsDdl(history, other));
+        if (!event.failedWith("40001")) {
+            return false;
         }
-        return event.failedWith("40001")
-                && (followsUnlockedQuery(history, event)
-                        || (event.waited()
-                                && event.matches(CALLS_FUNCTION)
-                                && event.step().kind() == Kind.QUERY))
-                && concurrentDdl(history, event)
-                        .filter(history::commits)
+        List<Event> migrations =
+                concurrentDdl(history, event)
                         .flatMap(ddl -> history.transactionOf(ddl).stream())
+                        .toList();
+        boolean isOutdated =
+                migrations.stream()
+                        .filter(history::commits)
                         .anyMatch(other ->
                                 other.matches(REPLACES_ROWS) || other.step().kind() == Kind.WRITE);
+        if (event.step().kind() == Kind.QUERY) {
+            return isOutdated && event.waited() && event.matches(CALLS_FUNCTION);
+        }
+        boolean closesCycle =
+                migrations.stream()
+                        .anyMatch(other ->
+                                other.step().kind() != Kind.BOUNDARY
+                                        && other.isRunningAt(event.end()));
+        return (isOutdated || closesCycle) && followsUnlockedQuery(history, event);
     }
 
     private static boolean mayIgnoreDdl(History history, Event event) {
