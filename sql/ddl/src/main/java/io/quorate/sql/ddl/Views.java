@@ -46,6 +46,7 @@ final class Views {
         Schema schema = changes.known();
         String name = statement.name().last();
         BoundView bound = session.definitions().view(statement.query());
+        bound.query().sources().forEach(source -> changes.lockToRead(source.oid()));
         List<ViewColumn> columns = columns(statement, bound.columns(), session);
         String schemaName = placeOf(bound, name, place, session);
         ViewDescriptor before = existing(statement, schemaName, schema);

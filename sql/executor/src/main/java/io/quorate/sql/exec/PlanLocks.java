@@ -3,6 +3,7 @@ package io.quorate.sql.exec;
 import io.quorate.common.check.Check;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
 import io.quorate.sql.exec.NestedTables.Lock;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param named the locks on the tables and views that it names, in the order in which PostgreSQL takes them
 /// @param implied those on the partitions and inheritors that it is known to use
 /// @param ofForeignKeys those for every check or action that it could cause. Most runs take them on demand
+/// @param ofSequences those for the sequences from which it computes the new values of existing rows
 /// @param views the oids of the views among `named`
 /// @param routers the oids of the partitioned tables through which it may route rows
 /// @param hasOnDemandMembers whether only its rows tell which partitions it needs
@@ -34,6 +36,7 @@ public record PlanLocks(
         List<Lock> named,
         List<Lock> implied,
         List<Lock> ofForeignKeys,
+        List<Lock> ofSequences,
         List<Long> views,
         List<Long> routers,
         boolean hasOnDemandMembers) {
@@ -83,6 +86,7 @@ public record PlanLocks(
                 List.copyOf(named),
                 List.copyOf(found.own),
                 List.copyOf(found.ofForeignKeys),
+                List.copyOf(found.ofSequences),
                 List.copyOf(views),
                 plan.access().scanned().stream()
                         .map(TableDescriptor::oid)
@@ -155,6 +159,7 @@ public record PlanLocks(
     private static final class Collector {
         final Set<Lock> own = new LinkedHashSet<>();
         final Set<Lock> ofForeignKeys = new LinkedHashSet<>();
+        final Set<Lock> ofSequences = new LinkedHashSet<>();
 
         /// The partitioned tables at and below the statement's targets.
         final Set<Long> branches = new HashSet<>();
@@ -181,7 +186,10 @@ public record PlanLocks(
                         updates(insert.table(), insert.conflict().positions());
                     }
                 }
-                case PlanNode.Update update -> updates(update.table(), update.positions());
+                case PlanNode.Update update -> {
+                    updates(update.table(), update.positions());
+                    update.values().forEach(value -> draws(value.expr()));
+                }
                 case PlanNode.Delete delete -> deletes(delete.table());
                 case PlanNode.Merge merge ->
                         merge.branches().forEach(branch -> merges(merge.table(), branch.action()));
@@ -196,13 +204,25 @@ public record PlanLocks(
         private void merges(ChangedTable table, MergeAction action) {
             switch (action) {
                 case MergeAction.Insert _ -> inserts(table);
-                case MergeAction.Update update -> updates(table, update.positions());
+                case MergeAction.Update update -> {
+                    updates(table, update.positions());
+                    update.values().forEach(value -> draws(value.expr()));
+                }
                 case MergeAction.Delete _ -> deletes(table);
                 case MergeAction.Nothing _ -> {
                     writes(table);
                     membersOf(table).values().forEach(this::writes);
                 }
             }
+        }
+
+        private void draws(Expr expr) {
+            if (expr instanceof Expr.Call call
+                    && call.callee().name().equals("nextval")
+                    && call.children().getFirst() instanceof Expr.Constant(Long sequence, _)) {
+                ofSequences.add(new Lock(sequence, TableLockMode.ROW_EXCLUSIVE));
+            }
+            expr.children().forEach(this::draws);
         }
 
         private void inserts(ChangedTable table) {

@@ -140,6 +140,9 @@ final class Admission {
                 guard.lock(refused);
             } else {
                 awaitReferenced(plan);
+                // PostgreSQL computes a row before it locks it, so it holds none while it waits
+                // here.
+                plan.locks().ofSequences().forEach(this::lockIfContended);
             }
             boolean hasChanged = guard.catchUpAfter(waits) && visibleSchema.schema() != schema;
             if (refused == null && !hasChanged && guard.awaitWritable(plan.physical())) {
@@ -150,11 +153,19 @@ final class Admission {
     }
 
     /// A plain INSERT checks its foreign keys for every row. By waiting for their tables now it avoids a second run, which
-    /// would skip sequence values.
+    /// would skip sequence values. One that may find no row must not wait, since that could close a cycle.
     private void awaitReferenced(CompiledPlan plan) {
-        if (plan.physical().root() instanceof PlanNode.Insert insert && insert.conflict() == null) {
+        if (plan.physical().root() instanceof PlanNode.Insert insert
+                && insert.conflict() == null
+                && hasRows(insert.input())) {
             plan.locks().ofForeignKeys().forEach(this::lockIfContended);
         }
+    }
+
+    private static boolean hasRows(PlanNode source) {
+        return source instanceof PlanNode.Project project
+                ? hasRows(project.input())
+                : source instanceof PlanNode.Values values && !values.tuples().isEmpty();
     }
 
     /// Releases the locks of [#awaitReferenced] until the checks run. The statement may first wait for a key whose holder
