@@ -18,7 +18,8 @@ class ExpandingTextTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "SELECT repeat(chr(65018), 200000) < 'a' COLLATE \"en-x-icu\"",
+                // The finished key would fit, but not the buffers in which ICU builds it.
+                "SELECT repeat(chr(65018), 100000) < 'a' COLLATE \"en-x-icu\"",
                 "CREATE COLLATION long (provider = icu, locale = 'und', rules = '&abcdefghijklmnopqrst = z'); SELECT repeat('z', 200000) < 'a' COLLATE long",
                 "SELECT length(normalize(repeat(chr(65018), 200000), NFKD))",
                 "SELECT length(upper(repeat(chr(912), 2000000)))",
