@@ -17,7 +17,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
-import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
@@ -100,10 +99,11 @@ public final class TableExpressions {
             if (column.isGenerated() && sql != null && wanted.test(column)) {
                 Expression expression = Parser.parseExpression(sql);
                 Expr value = generated(expression, column, table);
-                for (IndexDescriptor index : table.secondary()) {
-                    if (column.isHidden() && index.isAbout(column.id())) {
-                        value = PatternClasses.asBuilt(index, value, binding.functions());
-                    }
+                if (column.isHidden()
+                        && table.secondary().stream()
+                                .anyMatch(index ->
+                                        index.isAbout(column.id()) && !index.hasUnicodeClasses())) {
+                    value = PatternClasses.OF_TEXT.ascii(value, binding.functions());
                 }
                 generated.add(new Assignment(i, new Domains(binding).checked(value, column)));
             }

@@ -20,6 +20,7 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Derivation;
+import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.collation.ValueLocales;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,7 +142,12 @@ public final class CollationBinder {
                                 .and(binding.declaredType(any.query()).collation())
                         : derivations.input(written);
         Functions functions = binding.functions();
-        Expr result = PatternClasses.OF_PATHS.under(derivations.localeOf(null), bound, functions);
+        IcuLocale ofDatabase = derivations.localeOf(null);
+        Expr result =
+                ofDatabase != null
+                                && binding.context().schema().database().locale().appliesToPaths()
+                        ? PatternClasses.OF_PATHS.under(ofDatabase, bound, functions)
+                        : bound;
         return input.isDetermined()
                 ? PatternClasses.OF_TEXT.under(
                         derivations.localeOf(input.collation()), result, functions)

@@ -3,7 +3,6 @@ package io.quorate.sql.bind.resolve;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
-import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.SqlOperator;
@@ -25,10 +24,17 @@ public enum PatternClasses {
     /// Calls of JSON paths, in which `like_regex` follows the database's locale.
     OF_PATHS;
 
-    /// Gives an expression of an index the classes with which its entries were computed.
-    public static Expr asBuilt(IndexDescriptor index, Expr expr, Functions functions) {
-        Expr result = index.hasUnicodeClasses() ? expr : OF_TEXT.ascii(expr, functions);
-        return index.hasPathClasses() ? result : OF_PATHS.ascii(result, functions);
+    /// Whether the expression applies a JSON path that may have character classes.
+    public static boolean mayAffectPaths(Expr expr) {
+        return Exprs.any(
+                expr,
+                each ->
+                        Exprs.callees(each).stream()
+                                        .anyMatch(callee ->
+                                                callee.argumentTypes().size() > 1
+                                                        && UnicodePatterns.appliesPath(
+                                                                callee.name()))
+                                && mayUseClasses(each));
     }
 
     /// Whether such a call in the expression has the classes of a locale.

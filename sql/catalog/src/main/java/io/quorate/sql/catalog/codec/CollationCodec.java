@@ -54,10 +54,17 @@ final class CollationCodec {
         out.putBytes(ByteSlice.utf8(locale.collate()));
         out.putBytes(ByteSlice.utf8(locale.ctype()));
         writeLocale(locale.locale(), out);
+        if (locale.appliesToPaths()) {
+            out.putBoolean(true);
+        }
     }
 
     static DatabaseLocale readDatabaseLocale(ByteReader in) {
-        return new DatabaseLocale(in.getBytes().toUtf8(), in.getBytes().toUtf8(), readLocale(in));
+        return new DatabaseLocale(
+                in.getBytes().toUtf8(),
+                in.getBytes().toUtf8(),
+                readLocale(in),
+                in.remaining() > 0 && in.getBoolean());
     }
 
     private static void writeLocale(@Nullable IcuLocale locale, ByteWriter out) {

@@ -36,8 +36,7 @@ final class PartCodecs {
                             .with(3, IndexAttribute.IcuVersion.class)
                             .with(4, IndexAttribute.UnicodeClasses.class)
                             .with(5, IndexAttribute.HashSharded.class)
-                            .with(6, IndexAttribute.BtreeClasses.class)
-                            .with(7, IndexAttribute.PathClasses.class));
+                            .with(6, IndexAttribute.BtreeClasses.class));
 
     record QueryLayout(String sql, List<String> searchPath, List<StoredQuery.Source> sources) {}
 

@@ -8,8 +8,11 @@ import org.jspecify.annotations.Nullable;
 /// @param collate `LC_COLLATE`
 /// @param ctype `LC_CTYPE`
 /// @param locale deterministic; null for the order of code points
-public record DatabaseLocale(String collate, String ctype, @Nullable IcuLocale locale) {
-    public static final DatabaseLocale C = new DatabaseLocale("C", "C", null);
+/// @param appliesToPaths whether `like_regex` has the locale's character classes; false for a database from before cluster
+///     version 5, whose keys and constraints were computed with ASCII classes
+public record DatabaseLocale(
+        String collate, String ctype, @Nullable IcuLocale locale, boolean appliesToPaths) {
+    public static final DatabaseLocale C = new DatabaseLocale("C", "C", null, false);
 
     /// `ICU_LOCALE`; null unless the provider is ICU.
     public @Nullable String icuName() {

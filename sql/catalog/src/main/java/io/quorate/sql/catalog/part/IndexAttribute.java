@@ -42,10 +42,6 @@ public sealed interface IndexAttribute {
     /// attribute they have the ASCII classes of cluster version 3.
     record UnicodeClasses() implements IndexAttribute {}
 
-    /// `like_regex` has the character classes of the database's locale in the index's expressions. Without this attribute
-    /// it has the ASCII classes of cluster version 4.
-    record PathClasses() implements IndexAttribute {}
-
     /// The index is hash-sharded: its keys begin with a bucket that is computed from their columns.
     record HashSharded(int buckets) implements IndexAttribute {}
 

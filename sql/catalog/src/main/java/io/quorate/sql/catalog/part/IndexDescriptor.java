@@ -183,10 +183,6 @@ public record IndexDescriptor(
         return attribute(IndexAttribute.UnicodeClasses.class) != null;
     }
 
-    public boolean hasPathClasses() {
-        return attribute(IndexAttribute.PathClasses.class) != null;
-    }
-
     /// Whether another version of ICU computed its entries, so that this node can neither find nor add any.
     public boolean isOutdated() {
         IndexAttribute.IcuVersion built = attribute(IndexAttribute.IcuVersion.class);

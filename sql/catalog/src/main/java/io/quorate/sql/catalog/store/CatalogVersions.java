@@ -77,6 +77,7 @@ public final class CatalogVersions {
             addSettings(database.settings());
             required.addIf(!database.locale().equals(DatabaseLocale.C), ClusterFeature.LOCALES);
             addLocale(database.locale().locale());
+            required.addIf(database.locale().appliesToPaths(), ClusterFeature.JSON_PATH_CLASSES);
             database.embedded().forEach(this::addObject);
             required.addIf(
                     !database.replication().equals(Replication.NONE),
@@ -135,7 +136,6 @@ public final class CatalogVersions {
                     index.attribute(IndexAttribute.BtreeClasses.class) != null,
                     ClusterFeature.BTREE_CLASSES);
             required.addIf(index.hasUnicodeClasses(), ClusterFeature.UNICODE_CLASSES);
-            required.addIf(index.hasPathClasses(), ClusterFeature.JSON_PATH_CLASSES);
             required.addIf(index.hashBuckets() > 0, ClusterFeature.HASH_SHARDING);
         }
         required.addIf(!table.rowSecurity().equals(RowSecurity.NONE), ClusterFeature.ROW_SECURITY);

@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.collation;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.CollatedValue;
 import io.quorate.sql.algebra.Exprs;
@@ -206,34 +205,20 @@ public final class IndexCollations {
         return true;
     }
 
-    /// Gives the character classes of locales to an index whose entries are yet to be written, if it can use them.
+    /// Gives Unicode character classes to an index whose entries are yet to be written, if it can use them.
     public static IndexDescriptor withCurrentClasses(
             IndexDescriptor index, TableDescriptor table, DdlSession session) {
-        IndexDescriptor current = index;
-        if (session.changes().allows(ClusterFeature.UNICODE_CLASSES)
-                && !index.hasUnicodeClasses()
-                && mayUse(PatternClasses.OF_TEXT, index, table, session)) {
-            current = current.with(new IndexAttribute.UnicodeClasses());
-        }
-        if (session.changes().allows(ClusterFeature.JSON_PATH_CLASSES)
-                && session.changes().known().defaultLocale() != null
-                && !index.hasPathClasses()
-                && mayUse(PatternClasses.OF_PATHS, index, table, session)) {
-            current = current.with(new IndexAttribute.PathClasses());
-        }
-        return current;
-    }
-
-    private static boolean mayUse(
-            PatternClasses classes,
-            IndexDescriptor index,
-            TableDescriptor table,
-            DdlSession session) {
         // Another session may inline a routine that this one calls.
-        return table.columns().stream()
-                .filter(column -> column.isHidden() && index.isAbout(column.id()))
-                .map(column -> bound(column, table, session).value())
-                .anyMatch(value -> classes.occurIn(value) || Exprs.callsRoutine(value));
+        boolean usesClasses =
+                session.changes().allowsUnicodeClasses()
+                        && !index.hasUnicodeClasses()
+                        && table.columns().stream()
+                                .filter(column -> column.isHidden() && index.isAbout(column.id()))
+                                .map(column -> bound(column, table, session).value())
+                                .anyMatch(value ->
+                                        PatternClasses.OF_TEXT.occurIn(value)
+                                                || Exprs.callsRoutine(value));
+        return usesClasses ? index.with(new IndexAttribute.UnicodeClasses()) : index;
     }
 
     private static IndexDescriptor marked(

@@ -41,7 +41,7 @@ public record LocaleOptions(DdlSession session) {
         if (provider.equals("builtin")) {
             String name =
                     builtin(required(text(options, "builtin_locale"), "LOCALE or BUILTIN_LOCALE"));
-            return new DatabaseLocale(name, name, null);
+            return new DatabaseLocale(name, name, null, false);
         }
         String collate =
                 Objects.requireNonNullElse(text(options, "lc_collate"), template.collate());
@@ -55,21 +55,33 @@ public record LocaleOptions(DdlSession session) {
         if (provider.equals("libc")) {
             if (template.icuName() == null && collate.equals(template.name())) {
                 // The template's keys and bounds are copied, so their order stays.
-                return new DatabaseLocale(collate, ctype, template.locale());
+                return derived(template, collate, ctype, template.locale());
             }
             IcuLocale locale =
                     LibcLocales.of(collate, session.changes().allows(ClusterFeature.GLIBC_LOCALES));
             ColumnCollations.announce(locale, session);
-            return new DatabaseLocale(collate, ctype, locale);
+            return derived(template, collate, ctype, locale);
         }
         String name = text(options, "icu_locale");
-        return new DatabaseLocale(
+        return derived(
+                template,
                 collate,
                 ctype,
                 new IcuLocale(
                         icu(
                                 required(name == null ? template.icuName() : name, "ICU locale"),
                                 options.get("icu_rules"))));
+    }
+
+    /// With the locale of its template, a database also has the template's classes in JSON paths.
+    private DatabaseLocale derived(
+            DatabaseLocale template, String collate, String ctype, @Nullable IcuLocale locale) {
+        boolean appliesToPaths =
+                Objects.equals(locale, template.locale())
+                        ? template.appliesToPaths()
+                        : locale != null
+                                && session.changes().allows(ClusterFeature.JSON_PATH_CLASSES);
+        return new DatabaseLocale(collate, ctype, locale, appliesToPaths);
     }
 
     /// An option for which LOCALE is the default.

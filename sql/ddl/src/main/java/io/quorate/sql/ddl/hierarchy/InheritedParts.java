@@ -242,9 +242,7 @@ final class InheritedParts {
                 index.orders(),
                 index.nullsNotDistinct(),
                 index.withHashBuckets(0).attributes().stream()
-                        .filter(each ->
-                                !(each instanceof IndexAttribute.UnicodeClasses
-                                        || each instanceof IndexAttribute.PathClasses))
+                        .filter(each -> !(each instanceof IndexAttribute.UnicodeClasses))
                         .map(IndexAttribute::withoutOptions)
                         .toList());
     }

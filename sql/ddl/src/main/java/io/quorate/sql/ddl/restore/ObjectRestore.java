@@ -2,8 +2,6 @@ package io.quorate.sql.ddl.restore;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.CatalogKind;
@@ -33,7 +31,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -84,20 +81,9 @@ public final class ObjectRestore {
 
     /// @param keepsIds whether the objects get their old oids again, which nothing live may have
     public void run(boolean keepsIds, Rows rows) {
-        if (!Objects.equals(past.defaultLocale(), live.defaultLocale())) {
-            boolean hasSameName =
-                    past.database().locale().name().equals(live.database().locale().name());
-            throw new QuorateException(
-                            ErrorCode.COLLATION_MISMATCH,
-                            "cannot restore objects of a database with locale \"%s\" into one with locale \"%s\""
-                                    .formatted(
-                                            past.database().locale().name(),
-                                            live.database().locale().name()))
-                    .withHint(
-                            hasSameName
-                                    ? "The order of a locale also depends on its provider, and on the release that created the database. Restore the whole database."
-                                    : "Restore them into a database with their locale, or restore the whole database.");
-        }
+        RestoredLocale locale =
+                new RestoredLocale(past.database().locale(), live.database().locale());
+        locale.requireSameLocale();
         // A copy must not show rows to a role that has lost its access to them. A whole schema is
         // closed instead of its objects, since views and functions must keep their owners.
         boolean isPrivate =
@@ -118,6 +104,8 @@ public final class ObjectRestore {
         Prerequisites prerequisites = new Prerequisites(source, all, selected, session);
         all.addAll(prerequisites.missing());
         others.addAll(prerequisites.missing());
+        all.forEach(locale::checkDefinition);
+        prerequisites.replacedTypes().forEach(locale::checkDefinition);
         securablesOf(all).forEach(roles::requireFormerOwner);
         warnOfSequences(own, selected);
         Renumbering numbers = new Renumbering(past, keepsIds ? List.of() : all, meta::allocateIds);
@@ -153,6 +141,7 @@ public final class ObjectRestore {
                 .filter(each -> each.owner() != RoleDirectory.SUPERUSER || each.grants() != null)
                 .forEach(changes::put);
         putComments(all, numbers);
+        tables.values().forEach(table -> locale.checkExpressions(table, session));
 
         own.tables()
                 .values()

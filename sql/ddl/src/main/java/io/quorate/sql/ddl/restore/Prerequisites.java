@@ -108,6 +108,11 @@ final class Prerequisites {
         return missing.stream().sorted(Comparator.comparingLong(CatalogObject::oid)).toList();
     }
 
+    /// The old types for which live ones are used.
+    List<TypeDescriptor> replacedTypes() {
+        return List.copyOf(liveTypes.keySet());
+    }
+
     /// Makes references lead to the live objects, and throws if a live type might not take the old values.
     void redirect(Renumbering numbers) {
         liveOids.forEach(numbers::redirect);

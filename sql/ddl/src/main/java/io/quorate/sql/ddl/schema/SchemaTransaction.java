@@ -571,6 +571,10 @@ public final class SchemaTransaction {
         ClusterFeature.INDEX_ATTRIBUTES.require(manager.env());
     }
 
+    public boolean allowsUnicodeClasses() {
+        return ClusterFeature.UNICODE_CLASSES.isActive(manager.env());
+    }
+
     public boolean allowsExtensionOwners() {
         return ClusterFeature.EXTENSION_OWNERS.isActive(manager.env());
     }

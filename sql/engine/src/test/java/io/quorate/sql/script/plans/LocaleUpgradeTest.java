@@ -9,8 +9,10 @@ import io.quorate.sql.script.Statements;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Databases, collations and indexes keep the order and the character classes with which they were created.
+/// Databases and collations keep the order and the character classes with which they were created.
 final class LocaleUpgradeTest {
     private static final String TRAITS =
             "SELECT 'a c' > 'ab' COLLATE %1$s, '$' COLLATE %1$s ~ '[[:punct:]]'";
@@ -52,37 +54,32 @@ final class LocaleUpgradeTest {
                 .endsWith("\na,A b,a d,ab,a-c");
     }
 
-    @Test
-    void anOlderIndexKeepsItsClassesOfJsonPathsUntilItIsRebuilt() {
+    @ParameterizedTest
+    @ValueSource(strings = {"LOCALE 'en_US.UTF-8'", "LOCALE_PROVIDER icu ICU_LOCALE 'en'"})
+    void anOlderDatabaseKeepsItsClassesOfJsonPaths(String locale) {
         String isWord = "j @@ '$ like_regex \"^\\\\w\"'";
-        String query = "SELECT count(*) FROM t WHERE " + isWord;
         node.setClusterVersion(4);
-        run("quorate", "CREATE DATABASE d LOCALE 'en_US.UTF-8'");
+        run("quorate", "CREATE DATABASE older " + locale);
         run(
-                "d",
+                "older",
                 """
-                CREATE TABLE t (n int, j jsonb);
-                INSERT INTO t SELECT n, to_jsonb(n) FROM generate_series(1, 1000) n;
-                INSERT INTO t VALUES (0, '"é"');
-                CREATE INDEX words ON t (n) WHERE %s;
-                CREATE INDEX firsts ON t (jsonb_path_query_first(j, '$'));
-                ANALYZE t
+                CREATE TABLE t (j jsonb CHECK (NOT %1$s), word bool GENERATED ALWAYS AS (%1$s) STORED) PARTITION BY LIST ((%1$s));
+                CREATE TABLE others PARTITION OF t FOR VALUES IN (false);
+                CREATE INDEX ON t ((%1$s));
+                INSERT INTO t VALUES ('"é"')
                 """
                         .formatted(isWord));
         node.setClusterVersion(5);
-        assertThat(
-                        run(
-                                "d",
-                                "INSERT INTO t VALUES (0, '\"ä\"'); ADMIN CHECK TABLE t; "
-                                        + query
-                                        + " AND n = 0"))
-                .endsWith("\n2");
-        assertThat(run("d", "EXPLAIN " + query + " AND n = 0")).doesNotContain("words");
-        assertThat(run("d", "EXPLAIN SELECT * FROM t WHERE jsonb_path_query_first(j, '$') = '1'"))
-                .contains("firsts");
-        run("d", "REINDEX INDEX words");
-        assertThat(run("d", "EXPLAIN " + query + " AND n = 0")).contains("words");
-        assertThat(run("d", "ADMIN CHECK TABLE t; " + query + " AND n = 0")).endsWith("\n2");
+        run("quorate", "CREATE DATABASE copied TEMPLATE older");
+        for (String each : List.of("older", "copied")) {
+            run(each, "INSERT INTO t VALUES ('\"ä\"'); ADMIN CHECK TABLE t");
+            assertThat(run(each, "SELECT count(*) FROM t WHERE NOT word AND NOT " + isWord))
+                    .endsWith("\n2");
+        }
+        run("quorate", "CREATE DATABASE newer " + locale);
+        assertThat(run("newer", "SELECT " + isWord + " FROM to_jsonb('é'::text) j"))
+                .endsWith("\nt");
+        node.follower().expectAllOfIt();
     }
 
     private String run(String database, String sql) {

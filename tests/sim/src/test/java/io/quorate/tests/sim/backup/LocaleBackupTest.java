@@ -8,6 +8,7 @@ import io.quorate.sql.internal.PartialRestore.Selection;
 import io.quorate.tso.api.Timestamp;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,12 @@ class LocaleBackupTest {
             CREATE TABLE early PARTITION OF town FOR VALUES FROM (MINVALUE) TO ('Newark');
             CREATE TABLE late PARTITION OF town DEFAULT;
             CREATE INDEX ON town ((name < 'Newark' COLLATE "en_US"));
+            CREATE TABLE plain (id serial PRIMARY KEY CHECK (id > 0), name text CHECK (name <> ''));
+            INSERT INTO plain (name) VALUES ('New York'), ('Newark');
+            CREATE TABLE keyed (name text UNIQUE);
+            CREATE TABLE checked (name text CHECK (name < 'Newark'));
+            CREATE TABLE parted (name text) PARTITION BY RANGE (name);
+            CREATE TABLE matched (j jsonb, p jsonpath, b bool GENERATED ALWAYS AS (j @@ p) STORED);
             INSERT INTO town VALUES ('New York'), ('Newark')\
             """;
     private static final String READ =
@@ -36,11 +43,21 @@ class LocaleBackupTest {
                 target.restorePart(newer, null, new Selection("english", null, "newer", null));
                 assertThat(target.sql(0, "older", READ)).containsExactly("New York", "Newark");
                 assertThat(target.sql(1, "newer", READ)).containsExactly("Newark", "New York");
-                target.sql(0, "english", "DROP TABLE town");
-                assertThatThrownBy(() ->
-                                target.restorePart(
-                                        older, null, new Selection("english", "town", null, null)))
-                        .hasMessageContaining("with locale");
+                target.sql(0, "english", "DROP TABLE plain");
+                target.restorePart(older, null, new Selection("english", "plain", null, null));
+                assertThat(target.sql(0, "english", READ.replace("town", "plain")))
+                        .containsExactly("Newark", "New York");
+                for (String table : List.of("town", "keyed", "checked", "parted", "matched")) {
+                    target.sql(0, "english", "DROP TABLE " + table);
+                    assertThatThrownBy(() ->
+                                    target.restorePart(
+                                            older,
+                                            null,
+                                            new Selection("english", table, null, null)))
+                            .as(table)
+                            .hasMessageContaining("of another release");
+                    target.sql(0, "english", "CREATE TABLE " + table + " ()");
+                }
                 return true;
             });
         }
