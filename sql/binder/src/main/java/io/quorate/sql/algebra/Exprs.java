@@ -161,6 +161,14 @@ public final class Exprs {
         return false;
     }
 
+    /// Returns `value` with `unused` in a dead branch, where the binder sees its columns until the optimizer removes it.
+    public static Expr withUnused(Expr value, Expr unused) {
+        Expr never = Expr.Constant.nullOf(value.type());
+        return new Expr.Case(
+                List.of(Expr.Constant.TRUE, value, new Expr.IsNull(unused, false), never, never),
+                value.type());
+    }
+
     /// The functions and operators that the expression itself calls.
     public static List<Callee> callees(Expr expr) {
         return switch (expr) {

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.PolymorphicDomains;
 import io.quorate.sql.bind.resolve.Coercer;
@@ -240,6 +241,7 @@ final class RowBinder {
             declared = column.declared();
             rest = rest.subList(1, rest.size());
         }
+        Expr base = value;
         while (!rest.isEmpty()) {
             int steps = 1;
             if (rest.getFirst() instanceof Accessor.Field field) {
@@ -278,7 +280,15 @@ final class RowBinder {
             rest = rest.subList(steps, rest.size());
         }
         binding.declare(indirection, declared);
-        return value;
+        // The other fields of a row constructor also decide to which query an aggregate belongs.
+        return base instanceof Expr.Row
+                        && column == null
+                        && !(value instanceof Expr.Row)
+                        && !expressions.place().isDefinition()
+                        && !Exprs.any(base, Exprs::returnsSet)
+                        && !Coercer.isUnknown(value)
+                ? Exprs.withUnused(value, base)
+                : value;
     }
 
     /// `(t).a` is `t.a`, also under column aliases, which the row itself does not take.

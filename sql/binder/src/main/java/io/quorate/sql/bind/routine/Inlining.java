@@ -75,17 +75,12 @@ public final class Inlining {
     /// decide to which query an aggregate belongs, and which expression of GROUP BY the call matches.
     private static Expr withUnusedArguments(Expr value, Expr body, Expr.Call call) {
         BitSet used = Exprs.slots(body);
-        Expr never = Expr.Constant.nullOf(call.type());
         Expr result = value;
         for (int i = 0; i < call.children().size(); i++) {
             Expr argument = call.children().get(i);
             if (!used.get(i)
                     && !(argument instanceof Expr.Constant || argument instanceof Expr.Parameter)) {
-                Expr unused = new Expr.IsNull(argument, false);
-                result =
-                        new Expr.Case(
-                                List.of(Expr.Constant.TRUE, result, unused, never, never),
-                                call.type());
+                result = Exprs.withUnused(result, argument);
             }
         }
         return result;
