@@ -68,9 +68,14 @@ enum Difference {
     /// An optimistic transaction takes its locks and checks its keys at COMMIT, so work that is rolled back blocks nobody.
     OPTIMISTIC_ROLLBACK {
         @Override
+        History removePart(History history) {
+            return history.without(
+                    event -> history.settings(event).isOptimistic() && !history.commits(event));
+        }
+
+        @Override
         History remove(History history, Oracle oracle) {
-            return history.without(event ->
-                            history.settings(event).isOptimistic() && !history.commits(event))
+            return removePart(history)
                     .replace(
                             event ->
                                     (writes(event)
@@ -233,6 +238,11 @@ enum Difference {
 
     /// The history without this difference; an equal one if it does not apply.
     abstract History remove(History history, Oracle oracle);
+
+    /// A smaller step that is tried first, where [#remove] may take away locks that SKIP LOCKED has noticed.
+    History removePart(History history) {
+        return history;
+    }
 
     private static boolean writes(Event event) {
         return event.step().kind() == Kind.WRITE || event.step().kind() == Kind.DDL;

@@ -43,11 +43,13 @@ final class Oracle {
             }
             History variant = ours;
             for (Difference difference : Difference.values()) {
-                History next = difference.remove(variant, this);
-                if (!next.equals(variant) && findOrder(next, limit).isPresent()) {
-                    return Optional.of("difference " + difference);
+                for (History next :
+                        List.of(difference.removePart(variant), difference.remove(variant, this))) {
+                    if (!next.equals(variant) && findOrder(next, limit).isPresent()) {
+                        return Optional.of("difference " + difference);
+                    }
+                    variant = next;
                 }
-                variant = next;
             }
             if (saw(event -> event.failedWith("40001"))
                     && isSerializable(variant, limit)
