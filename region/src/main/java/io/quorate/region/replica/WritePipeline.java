@@ -21,7 +21,6 @@ import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionDescriptor;
-import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionHeader;
@@ -80,8 +79,8 @@ final class WritePipeline {
     private final Latches latches;
     private final DeletionScans deletions;
 
-    /// The epoch at which locks were last [stored][#storeLocks].
-    private volatile @Nullable RegionEpoch endingEpoch;
+    /// The version of the borders at which locks were last [stored][#storeLocks]; -1 before. A valid request may name outdated members.
+    private volatile long endingVersion = -1;
 
     WritePipeline(
             ReplicaContext context,
@@ -177,7 +176,7 @@ final class WritePipeline {
             return;
         }
         RegionDescriptor region = machine.descriptor();
-        endingEpoch = region.epoch();
+        endingVersion = region.epoch().version();
         term.held().shutFor(Slack.stretch(context.env(), SHUT_NANOS));
         RegionHeader header = new RegionHeader(region.id(), region.epoch());
         List<LockInfo> rest = term.held().in(KeyRange.ALL, _ -> true);
@@ -488,7 +487,7 @@ final class WritePipeline {
             Judged judged = proposed.judged();
             // An entry that follows a split or a merge in the log is void.
             boolean mayBeVoid =
-                    header.epoch().equals(endingEpoch) && proposed.term().held().isShut();
+                    header.epoch().version() == endingVersion && proposed.term().held().isShut();
             if (judged.command().earlyAnswerAsOf() != null && !mayBeVoid) {
                 RegionReply early = confirmed(judged.outcome().reply(), proposed.term());
                 if (early instanceof RegionReply.Answer) {
