@@ -23,6 +23,9 @@ final class Oracle {
     /// The likeliest orders of every variant of a history are tried first, and then the others.
     private static final List<Integer> ORDERS_MAX = List.of(2, 150);
 
+    /// Waiters that resume together race in PostgreSQL, so one run of an order shows only one of its outcomes.
+    private static final int RACES_MAX = 20;
+
     private final Runner postgres;
     private final Map<Schedule, History> runs = new HashMap<>();
 
@@ -36,7 +39,17 @@ final class Oracle {
         if (ours.hasOutcomeOf(run(schedule))) {
             return Optional.of(SAME);
         }
-        for (int limit : ORDERS_MAX) {
+        Optional<String> reason = search(ours, ORDERS_MAX);
+        boolean mayRace = ours.events().stream().filter(Event::waited).count() > 1;
+        for (int race = 0; mayRace && reason.isEmpty() && race < RACES_MAX; race++) {
+            runs.clear();
+            reason = search(ours, ORDERS_MAX.subList(0, 1));
+        }
+        return reason;
+    }
+
+    private Optional<String> search(History ours, List<Integer> limits) {
+        for (int limit : limits) {
             Optional<String> order = findOrder(ours, limit);
             if (order.isPresent()) {
                 return order;
