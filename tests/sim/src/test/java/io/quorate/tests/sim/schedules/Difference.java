@@ -57,7 +57,7 @@ enum Difference {
                                                                     && other.isRunningAt(
                                                                             event.end()))
                                                     .count()
-                                            == 2
+                                            >= 2
                                     && history.has(third ->
                                             third.start() == event.end()
                                                     && third.step().kind() == Kind.BOUNDARY),
