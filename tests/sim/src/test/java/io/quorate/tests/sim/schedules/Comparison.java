@@ -53,6 +53,9 @@ final class Comparison implements AutoCloseable {
                 sliced.betweenSchedules();
             }
             ours = runner.run(schedule);
+            if (sliced != null && ours.has(Comparison::lacksSnapshot) && sliced.awaitRecovery()) {
+                ours = runner.run(schedule);
+            }
             check = runner.checkTables();
         } catch (AssertionError broken) {
             close();
@@ -90,6 +93,11 @@ final class Comparison implements AutoCloseable {
                         + ours.script()
                         + "\n== on PostgreSQL\n"
                         + oracle.run(schedule).script());
+    }
+
+    /// A snapshot of transaction ids may fail just after a node has died, and must succeed when it is repeated later.
+    private static boolean lacksSnapshot(Event event) {
+        return event.failedWith("40001") && event.step().sql().contains("current_snapshot()");
     }
 
     /// In the present cluster.

@@ -28,10 +28,14 @@ final class SlicedCluster {
     private static final int KEYS = 4;
     private static final long THINK_NANOS_MAX = 40_000_000L;
 
+    /// Until a killed node has returned, and its old lock lease has ended.
+    private static final Duration FAILURE_LASTS = Duration.ofSeconds(15);
+
     private final SimWorld world;
     private final Cluster cluster;
     private final MovingSlices slices;
     private final SimRandom random;
+    private long failureEndNanos;
 
     /// The schema with its tables in one group, and without placement by hand. The index makes updates span regions.
     static Schema grouped(Schema schema) {
@@ -67,8 +71,18 @@ final class SlicedCluster {
                 && random.chance(0.06)) {
             SimMachine machine = world.machine(spares.get(random.nextInt(spares.size())));
             machine.kill();
+            failureEndNanos = world.nowNanos() + FAILURE_LASTS.toNanos();
             world.after(Duration.ofMillis(random.nextInt(3_000)), machine::restart);
         }
+    }
+
+    /// Waits until the last kill has no more effect. Returns false if it had none left.
+    boolean awaitRecovery() {
+        long leftNanos = failureEndNanos - world.nowNanos();
+        if (leftNanos > 0) {
+            world.runFor(Duration.ofNanos(leftNanos));
+        }
+        return leftNanos > 0;
     }
 
     SliceChanges changes() {
