@@ -64,7 +64,7 @@ final class SlicedCluster {
 
     /// Lets placement go on, and sometimes kills a node without sessions. It returns during a later schedule.
     void betweenSchedules() {
-        world.runFor(Duration.ofMillis(random.nextInt(200)));
+        world.runFor(Duration.ofMillis(random.nextInt(500)));
         List<NodeId> spares = slices.nodes().subList(Cluster.NODES.size(), slices.nodes().size());
         if (!spares.isEmpty()
                 && spares.stream().allMatch(node -> world.machine(node).up())
