@@ -8,13 +8,25 @@ is_java_25() {
     [ "$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release")" -ge 25 ] 2>/dev/null
 }
 
+# Prints the directory into which a checkout downloads the JDK and the programs of its tests. Root's is outside its home,
+# because tests that root starts run some programs as other users.
+download_cache() {
+  if [[ ${XDG_CACHE_HOME:-} == /* ]]; then
+    echo "$XDG_CACHE_HOME/quorate-build"
+  elif ((EUID == 0)); then
+    echo /var/cache/quorate-build
+  else
+    echo "${HOME:-}/.cache/quorate-build"
+  fi
+}
+
 # find_java TOOL: prints the first such Java home. TOOL is java for a runtime, javac for a JDK.
 find_java() {
   local candidate on_path
   on_path="$(readlink -f "$(command -v java)" 2>/dev/null || true)"
   for candidate in "${JAVA_HOME:-}" "${on_path%/bin/java}" \
     /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* "${HOME:-}"/.sdkman/candidates/java/* \
-    "${HOME:-}"/.jdks/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
+    "${HOME:-}"/.jdks/* /Library/Java/JavaVirtualMachines/*/Contents/Home "$(download_cache)"/jdk-*{,/Contents/Home}; do
     if is_java_25 "$candidate" "$1"; then
       echo "$candidate"
       return

@@ -39,6 +39,7 @@ final class CheckoutLauncherTest {
         for (String path :
                 List.of(
                         "quorate",
+                        ".mvn",
                         "pom.xml",
                         "sql/parser/pom.xml",
                         "server/pom.xml",
