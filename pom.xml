@@ -18,6 +18,7 @@
   <!-- The order of this list is the only allowed order of dependency; tests/tidy keeps it. .mvn/maven.config builds two
        modules at a time, so tests/sim runs beside the other suites and takes the time in which they wait. -->
   <modules>
+    <module>tests/support</module>
     <module>common</module>
     <module>sim</module>
     <module>raftstore</module>
@@ -90,9 +91,9 @@
     <error-prone.version>2.52.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
 
-    <tidy.fix>false</tidy.fix>
     <!-- true runs the longer forms of tests that have one; -Pfull sets it. -->
     <quorate.full>false</quorate.full>
+    <excludedGroups>long</excludedGroups>
     <!-- Test JVMs live for a minute or two. Without the JIT's top tier they need far less CPU, so modules whose
          tests start no node processes and no parallel seeds run two at a time. tests/sim is the exception. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
@@ -100,8 +101,11 @@
     <!-- Flags that only Linux has; see the profiles named linux. -->
     <test.pages></test.pages>
     <test.priority></test.priority>
+    <!-- Further flags for the test JVMs of one module, and for the node processes that they start. -->
+    <test.options></test.options>
+    <test.nodeOptions></test.nodeOptions>
     <!-- What every test JVM gets: a heap, metaspace and code cache whose growth causes no full collection, the simulator's one reflection, and native code without a warning. -->
-    <test.jvm>${test.jit} ${test.pages} ${test.priority} -Xms2g -Xmx2g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -Xss8m -XX:+UseParallelGC --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</test.jvm>
+    <test.jvm>${test.jit} ${test.pages} ${test.priority} ${test.options} -Xms2g -Xmx2g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -Xss8m -XX:+UseParallelGC --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</test.jvm>
   </properties>
 
   <dependencyManagement>
@@ -217,7 +221,7 @@
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
         <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
-        <plugin><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version></plugin>
+        <plugin><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version><configuration><argLine>${test.jvm} -Dquorate.full=${quorate.full}</argLine></configuration></plugin>
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin>
@@ -283,6 +287,42 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>has-tests</id>
+      <activation><file><exists>src/test/java</exists></file></activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-tests-support</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <!-- Tells tests/run that a module is built, and how to start the JVMs of its tests. -->
+    <profile>
+      <id>test-runner</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>describe-test-jvm</id>
+                <phase>verify</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target>
+                    <echo file="target/test-jvm.new">${test.jvm}&#10;${test.nodeOptions}&#10;${toString:maven.test.classpath}</echo>
+                    <move file="target/test-jvm.new" tofile="target/test-jvm.txt"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Under JDK 25 all modules share one warm compiler in Maven's JVM. Under an older JDK each forks the toolchain's,
          which lives for seconds: too short for the JIT's top tier to pay. -->
     <profile>
@@ -335,7 +375,8 @@
     <profile>
       <id>full</id>
       <modules><module>embedded-shaded</module><module>tests/shaded</module></modules>
-      <properties><quorate.full>true</quorate.full><test.jit>-XX:TieredStopAtLevel=4</test.jit></properties>
+      <properties><quorate.full>true</quorate.full>
+        <excludedGroups></excludedGroups><test.jit>-XX:TieredStopAtLevel=4</test.jit></properties>
     </profile>
   </profiles>
 </project>

@@ -11,6 +11,13 @@
   <artifactId>quorate-tests-cluster</artifactId>
   <description>Real processes, faults, the bank demo.</description>
 
+  <properties>
+    <test.options>-Dquorate.version=${project.version}</test.options>
+    <!-- Node processes of tests live for seconds: the second compiler would never earn its time, and
+         the other suites have verified the same classes. -->
+    <test.nodeOptions>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.nodeOptions>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId><scope>test</scope></dependency>
@@ -25,9 +32,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Node processes of tests live for seconds: the second compiler would never earn its time, and
-               the other suites have verified the same classes. -->
-          <environmentVariables><QUORATE_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</QUORATE_JAVA_OPTS></environmentVariables>
+          <environmentVariables><QUORATE_JAVA_OPTS>${test.nodeOptions}</QUORATE_JAVA_OPTS></environmentVariables>
         </configuration>
       </plugin>
       <!-- Tests named *IT run the tarball, so they come after the package phase. -->
@@ -35,7 +40,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <skipITs>${skipTests}</skipITs>
-          <systemPropertyVariables><quorate.version>${project.version}</quorate.version></systemPropertyVariables>
         </configuration>
         <executions>
           <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>

@@ -21,6 +21,7 @@
 
   <!-- The libraries that the modules compile against. -->
   <dependencies>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
@@ -97,6 +98,7 @@
             <goals><goal>compile</goal></goals>
             <configuration>
               <compileSourceRoots>
+                <root>${project.basedir}/../../tests/support/src/main/java</root>
                 <root>${project.basedir}/../../common/src/main/java</root>
                 <root>${project.basedir}/../../sim/src/main/java</root>
                 <root>${project.basedir}/../../raftstore/src/main/java</root>

@@ -12,6 +12,8 @@
   <description>The shaded jar in a project that pins other versions of Quorate's libraries.</description>
 
   <properties>
+    <!-- Only the flags that a user would give. -->
+    <test.jvm>${test.jit} --enable-native-access=ALL-UNNAMED</test.jvm>
     <netty.version>4.1.128.Final</netty.version>
     <guava.version>16.0.1</guava.version>
     <jackson.version>2.17.2</jackson.version>
@@ -38,7 +40,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <skipITs>${skipTests}</skipITs>
-          <argLine>${test.jit} --enable-native-access=ALL-UNNAMED</argLine>
         </configuration>
         <executions>
           <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.embedded.junit.QuorateTest;
+import io.quorate.testing.LongTier;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -17,7 +18,6 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -89,7 +89,7 @@ class FaultsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aNodeWithAStalledDiskEndsAndIsRecovered() throws SQLException {
         int leader = cluster.leaderOf("\"my item\"");
         try (Connection doomed = cluster.dataSource(leader).getConnection()) {
@@ -105,7 +105,7 @@ class FaultsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"slow disk", "slow node", "slow links", "one way", "partial"})
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     @Timeout(120)
     void leadersLeaveANodeThatIsWorseOff(String fault) throws SQLException {
         int leader = cluster.leaderOf("\"my item\"");

@@ -46,7 +46,7 @@ class LeakTest {
                                 .filter(line ->
                                         line.contains("io.quorate.")
                                                 || line.contains("io.netty.channel")))
-                .allMatch(line -> line.matches(".*(LeakTest|LongWaits).*"));
+                .allMatch(line -> line.matches(".*(LeakTest|worker.Execution|LongWaits).*"));
         assertThatThrownBy(() -> new Socket(InetAddress.ofLiteral("127.0.0.1"), port).close())
                 .isInstanceOf(ConnectException.class);
         assertThat(openFiles()).noneMatch(file -> file.startsWith(work));

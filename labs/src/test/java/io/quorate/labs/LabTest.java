@@ -2,20 +2,21 @@ package io.quorate.labs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Scaled
 class LabTest {
-    private static final int SEEDS =
-            Integer.getInteger("quorate.seeds", Boolean.getBoolean("quorate.full") ? 30 : 1);
 
     @ParameterizedTest
     @MethodSource("io.quorate.labs.LabScript#all")
     void passesItsChecksWithAShortTimeline(LabScript lab) {
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed : Seeds.from(1, 1, 30)) {
             assertThat(run(lab, seed).lines().count()).isBetween(8L, 50L);
         }
     }

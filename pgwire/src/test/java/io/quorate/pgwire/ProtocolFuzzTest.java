@@ -8,6 +8,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.codec.FrontendDecoder;
 import io.quorate.pgwire.message.FrontendMessage;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,9 +23,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Seeded sequences of valid and damaged messages. `-Dquorate.seeds=N` runs more seeds.
+@Scaled
 final class ProtocolFuzzTest {
-    private static final int SEEDS = Integer.getInteger("quorate.seeds", 300);
-    private static final int STREAMS_PER_SEED = 10;
 
     private static final List<String> LINES =
             List.of(
@@ -70,7 +71,7 @@ final class ProtocolFuzzTest {
 
     @Test
     void decodingDoesNotDependOnPacketBoundaries() {
-        for (int seed = 0; seed < SEEDS * STREAMS_PER_SEED; seed++) {
+        for (int seed : Seeds.of(3_000, 50_000)) {
             Random random = new Random(seed);
             int count = 1 + random.nextInt(10);
             byte[] stream = Messages.startup(0, TestServer.LOGIN);
@@ -100,7 +101,7 @@ final class ProtocolFuzzTest {
     @Test
     void wellFramedInputNeverBreaksTheSession() throws IOException {
         try (PgServer server = TestServer.start()) {
-            for (int seed = 0; seed < SEEDS; seed++) {
+            for (int seed : Seeds.of(300, 5_000)) {
                 try (WireClient client = TestServer.connect(server.port(), TestServer.LOGIN)) {
                     client.send(session(new Random(seed)));
                     assertThat(client.readUntil(WireClient.EOF))

@@ -6,17 +6,17 @@ import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.FaultKind;
 import io.quorate.sim.FaultPlan;
 import io.quorate.sim.SimMachine;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /// What leases promise, on whole stores in simulated worlds: nothing stale is ever read, and a leader that
-/// cannot serve is replaced soon. `-Dsim.seed=N` runs one seed only, `-Dsim.seeds=N` that many.
+/// cannot serve is replaced soon.
+@Scaled
 class LeaseSimTest {
-    private static final long FIRST = Math.max(Long.getLong("sim.seed", 0), 0);
-    private static final int SEEDS =
-            Long.getLong("sim.seed", -1) >= 0 ? 1 : Integer.getInteger("sim.seeds", 10);
 
     /// Short troubles: stores that are back while others still count on what they promised.
     private static final FaultPlan TROUBLE =
@@ -42,17 +42,19 @@ class LeaseSimTest {
     @Test
     void whoeverMayBeReadHoldsEveryAcknowledgedWrite() {
         long looks = 0;
-        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+        Seeds seeds = Seeds.of(10, 200);
+        for (long seed : seeds) {
             try (SimulatedCluster cluster =
                     new SimulatedCluster(seed, FaultSwitches.NONE).withWatchedLeases()) {
                 cluster.run(TROUBLE);
                 looks += cluster.readAtOnceCount();
             } catch (AssertionError e) {
-                throw new AssertionError("seed " + seed + ", repeat with -Dsim.seed=" + seed, e);
+                throw new AssertionError(
+                        "seed " + seed + ", repeat with -Dquorate.seed=" + seed, e);
             }
         }
         System.out.println(looks + " reads by leases, none of them stale");
-        assertThat(looks).isGreaterThan(5_000L * SEEDS);
+        assertThat(looks).isGreaterThan(5_000L * seeds.drawn());
     }
 
     @Test
@@ -72,7 +74,8 @@ class LeaseSimTest {
 
     private static void assertFailover(String what, Consumer<SimMachine> trouble) {
         Duration longest = Duration.ZERO;
-        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+        Seeds seeds = Seeds.of(10, 200);
+        for (long seed : seeds) {
             try (SimulatedCluster cluster = new SimulatedCluster(seed, FaultSwitches.NONE)) {
                 Duration taken = cluster.failover(trouble);
                 longest = longest.compareTo(taken) < 0 ? taken : longest;

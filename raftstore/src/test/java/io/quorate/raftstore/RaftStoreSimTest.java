@@ -5,24 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sim.FaultKind;
 import io.quorate.sim.FaultPlan;
 import io.quorate.sim.SimRandom;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Whole stores in simulated worlds. `-Dsim.seed=N` runs one seed only, `-Dsim.seeds=N` that many.
+/// Whole stores in simulated worlds.
+@Scaled
 class RaftStoreSimTest {
     private static final Duration TROUBLE = Duration.ofSeconds(20);
 
     @Test
     void nothingAcknowledgedIsLostUnderAnyTrouble() {
-        long only = Long.getLong("sim.seed", -1);
-        long first = Math.max(only, 0);
-        long end = only >= 0 ? only + 1 : Integer.getInteger("sim.seeds", 20);
         int acknowledged = 0;
         int reads = 0;
         int readsAtOnce = 0;
         int readsOfFollowers = 0;
-        for (long seed = first; seed < end; seed++) {
+        for (long seed : Seeds.of(20, 400)) {
             try (SimulatedCluster cluster = new SimulatedCluster(seed, FaultSwitches.NONE)) {
                 cluster.run(plan(seed));
                 acknowledged += cluster.acknowledgedCount();
@@ -30,7 +30,8 @@ class RaftStoreSimTest {
                 readsAtOnce += cluster.readAtOnceCount();
                 readsOfFollowers += cluster.readOfFollowersCount();
             } catch (AssertionError e) {
-                throw new AssertionError("seed " + seed + ", repeat with -Dsim.seed=" + seed, e);
+                throw new AssertionError(
+                        "seed " + seed + ", repeat with -Dquorate.seed=" + seed, e);
             }
         }
         assertThat(acknowledged).as("the trouble leaves room for work").isGreaterThan(100);

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.sim.FaultKind;
 import io.quorate.sim.FaultPlan;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Stores in simulated worlds that keep so little of the log that whoever is away for a moment needs a
-/// snapshot. `-Dsim.seed=N` runs one seed only, `-Dsim.seeds=N` that many.
+/// snapshot.
+@Scaled
 class SnapshotSimTest {
     /// Snapshots of many chunks, at a rate that lets faults happen in between.
     private static final SnapshotConfig TIGHT =
@@ -33,11 +36,8 @@ class SnapshotSimTest {
 
     @Test
     void whoeverTheLogDoesNotReachComesBackUnderAnyTrouble() {
-        long only = Long.getLong("sim.seed", -1);
-        long first = Math.max(only, 0);
-        long end = only >= 0 ? only + 1 : Integer.getInteger("sim.seeds", 7);
         int installs = 0;
-        for (long seed = first; seed < end; seed++) {
+        for (long seed : Seeds.of(7, 140)) {
             try (SimulatedCluster cluster = new SimulatedCluster(seed, FaultSwitches.NONE, TIGHT)) {
                 cluster.run(
                         new FaultPlan(
@@ -47,7 +47,8 @@ class SnapshotSimTest {
                                 Duration.ofSeconds(5)));
                 installs += cluster.installCount();
             } catch (AssertionError e) {
-                throw new AssertionError("seed " + seed + ", repeat with -Dsim.seed=" + seed, e);
+                throw new AssertionError(
+                        "seed " + seed + ", repeat with -Dquorate.seed=" + seed, e);
             }
         }
         assertThat(installs).as("snapshots installed").isGreaterThan(4);
@@ -90,7 +91,7 @@ class SnapshotSimTest {
     @Test
     void aStoreWhoseLogWasCutShortComesBackAsSomebodyNew() {
         long forgetful = 0;
-        for (long seed = 0; seed < Integer.getInteger("sim.seeds", 5); seed++) {
+        for (long seed : Seeds.of(5, 100)) {
             try (SimulatedCluster cluster =
                     new SimulatedCluster(seed, FaultSwitches.NONE, ROOMY).withForgetfulLogs()) {
                 cluster.run(FaultPlan.quiet(Duration.ofSeconds(40)));
@@ -106,11 +107,8 @@ class SnapshotSimTest {
     /// the removal of another one, whose replica goes; and so on, all the time.
     @Test
     void membersReplaceEachOtherUnderAnyTrouble() {
-        long only = Long.getLong("sim.seed", -1);
-        long first = Math.max(only, 0);
-        long end = only >= 0 ? only + 1 : Integer.getInteger("sim.seeds", 5);
         int replaced = 0;
-        for (long seed = first; seed < end; seed++) {
+        for (long seed : Seeds.of(5, 100)) {
             try (SimulatedCluster cluster =
                     new SimulatedCluster(seed, FaultSwitches.NONE, ROOMY).withChangingMembers()) {
                 cluster.run(
@@ -121,7 +119,8 @@ class SnapshotSimTest {
                                 Duration.ofSeconds(3)));
                 replaced += cluster.replacedCount();
             } catch (AssertionError e) {
-                throw new AssertionError("seed " + seed + ", repeat with -Dsim.seed=" + seed, e);
+                throw new AssertionError(
+                        "seed " + seed + ", repeat with -Dquorate.seed=" + seed, e);
             }
         }
         assertThat(replaced).as("members replaced").isGreaterThan(4);

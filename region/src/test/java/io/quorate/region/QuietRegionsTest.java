@@ -23,6 +23,8 @@ import io.quorate.region.codec.CloseRequest.Reply;
 import io.quorate.region.route.RegionServices;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.LinkQuality;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Idle regions are left out of the stores' rounds, and their closed timestamps stay right.
+@Scaled
 class QuietRegionsTest extends ReshapedStores {
     private static final String AWAKE = "quorate_region_awake_replicas_count";
     private static final String PLANS = "quorate_raftstore_placement_plans_total";
@@ -258,8 +261,7 @@ class QuietRegionsTest extends ReshapedStores {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(
-                1, Long.getLong("quorate.seeds", Boolean.getBoolean("quorate.full") ? 50 : 1));
+        return Seeds.from(1, 1, 50).longs();
     }
 
     /// Writes are rare enough for regions to fall quiet, and start seconds before they commit.

@@ -9,6 +9,8 @@ import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimRandom;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -17,13 +19,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// A restarted store replays splits slowly, while the leaders of the new regions invite it to join them. Then another
 /// store dies for good.
+@Scaled
 class SplitReplayTest extends ReshapedStores {
     private static final List<String> KEYS = List.of("a", "p", "x");
 
     private long applyNanos;
 
     static IntStream seeds() {
-        return IntStream.range(0, Boolean.getBoolean("quorate.full") ? 40 : 3);
+        return Seeds.of(3, 40).ints();
     }
 
     @ParameterizedTest

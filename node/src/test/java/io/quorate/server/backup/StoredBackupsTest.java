@@ -22,6 +22,8 @@ import io.quorate.server.backup.format.PageWriter;
 import io.quorate.server.backup.format.StoredBackup;
 import io.quorate.server.backup.storage.DirectoryStorage;
 import io.quorate.server.backup.storage.Folder;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Encryption and retention, on backups that are written without a cluster.
 @ParameterizedClass
 @EnumSource(BackupFormat.class)
+@Scaled
 final class StoredBackupsTest {
     private static final String OLD_KEY = "0f".repeat(32);
     private static final String NEW_KEY = "A7".repeat(32);
@@ -174,7 +177,7 @@ final class StoredBackupsTest {
     /// Parents are not always the previous backup, as when two ran at once.
     @Test
     void retentionKeepsExactlyWhatRecentRestoresNeed() throws IOException {
-        for (int seed = 0; seed < (Boolean.getBoolean("quorate.full") ? 100 : 3); seed++) {
+        for (int seed : Seeds.of(3, 100)) {
             Random random = new Random(seed);
             BackupLocation location =
                     BackupLocation.of(Files.createDirectory(root.resolve("seed-" + seed)));

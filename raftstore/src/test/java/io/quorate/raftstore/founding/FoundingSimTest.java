@@ -8,6 +8,8 @@ import io.quorate.sim.LinkQuality;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /// Nodes that start in any order, crash, lose messages and their disks while they found their cluster.
 /// In all of it there is one charter, and an empty replica may vote only on a disk that never was
 /// another one. `-Dquorate.seed=N` repeats one seed, `-Dquorate.seeds=N` runs more.
+@Scaled
 class FoundingSimTest {
     private static final int VOTERS_MAX = 3;
 
@@ -93,10 +96,7 @@ class FoundingSimTest {
     }
 
     private static void forEachSeed(int count, Run run) {
-        long only = Long.getLong("quorate.seed", -1);
-        long first = Math.max(only, 0);
-        long end = only >= 0 ? only + 1 : Long.getLong("quorate.seeds", count);
-        for (long seed = first; seed < end; seed++) {
+        for (long seed : Seeds.of(count, 20 * count)) {
             try (SimWorld world = new SimWorld(seed)) {
                 run.run(world, world.random("test"));
                 assertThat(world.halts()).isEmpty();

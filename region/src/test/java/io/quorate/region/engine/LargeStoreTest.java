@@ -7,6 +7,8 @@ import io.quorate.common.env.Priority;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -25,13 +27,14 @@ import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDBException;
 
 /// Counts what RocksDB reads when the data is much larger than the cache, or is in many files.
+@Scaled
 class LargeStoreTest {
     @TempDir Path directory;
 
     /// The filters of the larger store exceed the cache, as those of 100 million keys do with 128 MB.
     @Test
     void aLookupReadsAFewBlocksHoweverLargeTheStore() {
-        boolean isFull = Boolean.getBoolean("quorate.full");
+        boolean isFull = Tier.isLong();
         long memoryBytes = isFull ? 32 << 20 : 1 << 20;
         int keysPerFile = isFull ? 3_200_000 : 100_000;
         try (RocksEngine engine = RocksEngine.open(directory, memoryBytes)) {

@@ -9,6 +9,7 @@ import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.testing.LongTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class RocksEngineTest {
@@ -71,7 +71,7 @@ class RocksEngineTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void rocksDbsOwnLogIsRotatedWhileTheEngineRuns() {
         Path log = directory.resolve("LOG");
         try (StorageEngine engine = RocksEngine.open(directory, CACHE_BYTES)) {

@@ -10,6 +10,8 @@ import io.quorate.region.format.ShortValue;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.sim.SimWorld;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tso.api.Timestamp;
 import java.io.File;
 import java.nio.file.Path;
@@ -21,8 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The size of RocksDB's files during the conversion.
+@Scaled
 class ConversionSpaceTest {
-    private static final int DATA_BYTES = Boolean.getBoolean("quorate.full") ? 640 << 20 : 8 << 20;
+    private static final int DATA_BYTES = Tier.isLong() ? 640 << 20 : 8 << 20;
     private static final int FILES = 20;
     private static final int PORTIONS = 10;
 
@@ -31,7 +34,7 @@ class ConversionSpaceTest {
 
     @TempDir Path directory;
 
-    /// A portion is a tenth of the data; with `quorate.full` it has its real size.
+    /// A portion is a tenth of the data; in the long tier it has its real size.
     @ParameterizedTest
     @ValueSource(ints = {250, 4_000})
     void theOldCopyIsFreedAndLittleRoomIsNeeded(int rowBytes) {

@@ -26,6 +26,8 @@ import io.quorate.region.mvcc.ReadView;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -40,14 +42,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Compares the engine with one sorted map of all records, under writes, steps of the conversion, files, sweeps, copies and
 /// crashes.
+@Scaled
 class VersionEngineTest {
-    private static final int SEEDS =
-            Integer.getInteger("quorate.seeds", Boolean.getBoolean("quorate.full") ? 3_000 : 40);
     private static final int KEYS = 14;
 
     @Test
     void showsTheSameRecordsInEveryState() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : Seeds.of(40, 3_000)) {
             Run run = new Run(seed);
             for (int step = 0; step < 120; step++) {
                 try {

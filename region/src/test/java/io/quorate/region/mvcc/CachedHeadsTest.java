@@ -22,6 +22,8 @@ import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.layout.Converted;
 import io.quorate.region.skip.SkippingSnapshot;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
@@ -36,8 +38,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /// Reads and commands that use the cache get what they would from the engine, however writes and fills interleave.
+@Scaled
 class CachedHeadsTest {
-    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 1_000 : 30;
     private static final int STEPS = 1_500;
     private static final int KEYS = 40;
 
@@ -378,7 +380,8 @@ class CachedHeadsTest {
         int keyHits = 0;
         int spanHits = 0;
         RowCache roomy = new RowCache(2 << 20);
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Seeds seeds = Seeds.of(30, 1_000);
+        for (long seed : seeds) {
             long smallBytes = 60_000;
             RowCache cache = seed % 3 == 0 ? new RowCache(smallBytes) : roomy;
             World world = new World(seed, cache);
@@ -396,7 +399,7 @@ class CachedHeadsTest {
             keyHits += world.keyHits;
             spanHits += world.spanHits;
         }
-        assertThat(keyHits).isGreaterThan(SEEDS * 20);
-        assertThat(spanHits).isGreaterThan(SEEDS * 20);
+        assertThat(keyHits).isGreaterThan(seeds.drawn() * 20);
+        assertThat(spanHits).isGreaterThan(seeds.drawn() * 20);
     }
 }

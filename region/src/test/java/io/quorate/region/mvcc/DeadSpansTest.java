@@ -27,6 +27,8 @@ import io.quorate.region.skip.DeadSpans;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,23 +42,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A read that jumps dead spans and tombstones answers as one that steps over everything, and steps over little.
+@Scaled
 class DeadSpansTest {
-    private static final int SEEDS =
-            Integer.getInteger("quorate.seeds", Boolean.getBoolean("quorate.full") ? 1_000 : 20);
     private static final int STEPS = 200;
 
     @TempDir Path directory;
 
     @Test
     void jumpingChangesNoAnswer() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed : Seeds.of(20, 1_000)) {
             explore(new MemoryEngine(new MemoryStorage()), seed, 120);
         }
     }
 
     @Test
     void jumpingChangesNoAnswerAmongTombstonesOfRocksDb() {
-        for (long seed = 0; seed <= SEEDS / 50; seed++) {
+        for (long seed : Seeds.of(1, 21)) {
             try (RocksEngine engine = RocksEngine.open(directory.resolve("" + seed), 64 << 20)) {
                 explore(engine, seed, 900);
             }

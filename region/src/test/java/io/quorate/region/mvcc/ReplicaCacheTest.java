@@ -21,6 +21,8 @@ import io.quorate.region.format.WriteRecord;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,8 +35,8 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /// A scan gets the same rows from the column cache as from the engine.
+@Scaled
 class ReplicaCacheTest {
-    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 100 : 4;
     private static final int STEPS = 150;
     private static final int KEYS = 3_000;
     private static final int KEYS_MIN = 100;
@@ -331,7 +333,8 @@ class ReplicaCacheTest {
     @Test
     void cachedRowsEqualStoredRows() {
         int cacheHits = 0;
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Seeds seeds = Seeds.of(4, 100);
+        for (long seed : seeds) {
             World world = new World(seed, 20_000 * (1 + seed % 4));
             for (int step = 0; step < STEPS; step++) {
                 try {
@@ -342,6 +345,6 @@ class ReplicaCacheTest {
             }
             cacheHits += world.cacheHits;
         }
-        assertThat(cacheHits).isGreaterThan(SEEDS);
+        assertThat(cacheHits).isGreaterThan(seeds.drawn());
     }
 }

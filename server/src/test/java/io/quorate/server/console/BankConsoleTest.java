@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.released.Released;
+import io.quorate.testing.LongTier;
 import java.io.BufferedReader;
 import java.io.PipedReader;
 import java.io.PipedWriter;
@@ -13,12 +14,11 @@ import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The console of the bank demo serves every page of a node's console.
 @Timeout(400)
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class BankConsoleTest {
     private static final String JSON = "Content-Type: application/json";
 

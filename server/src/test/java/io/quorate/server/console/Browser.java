@@ -2,6 +2,7 @@ package io.quorate.server.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.testing.Prerequisite;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -17,7 +18,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Headless Chromium, driven over the WebDriver protocol by the `chromedriver` on the PATH. It resolves no names, so it
+/// Headless Chromium, driven over the WebDriver protocol by `chromedriver`. It resolves no names, so it
 /// reaches nothing but 127.0.0.1.
 final class Browser implements AutoCloseable {
     private static final Pattern STARTED = Pattern.compile("started successfully on port (\\d+)");
@@ -29,7 +30,11 @@ final class Browser implements AutoCloseable {
     private String base;
 
     Browser() throws IOException, InterruptedException {
-        driver = new ProcessBuilder("chromedriver", "--port=0").redirectErrorStream(true).start();
+        Path program = Prerequisite.CHROMIUM.require();
+        driver =
+                new ProcessBuilder(program.toString(), "--port=0")
+                        .redirectErrorStream(true)
+                        .start();
         try {
             base = "http://127.0.0.1:" + portOf(driver.inputReader()) + "/session";
             base +=
@@ -38,7 +43,11 @@ final class Browser implements AutoCloseable {
                                             "",
                                             Map.of(
                                                     "capabilities",
-                                                    Map.of("alwaysMatch", capabilities())))
+                                                    Map.of(
+                                                            "alwaysMatch",
+                                                            capabilities(
+                                                                    program.resolveSibling(
+                                                                            "chromium")))))
                                     .get("sessionId")
                                     .asText();
         } catch (IOException | RuntimeException | AssertionError failed) {
@@ -113,7 +122,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    private static Map<String, Object> capabilities() {
+    private static Map<String, Object> capabilities(Path browser) {
         List<String> flags =
                 new ArrayList<>(
                         List.of(
@@ -132,7 +141,10 @@ final class Browser implements AutoCloseable {
             flags.add("--no-sandbox");
         }
         return Map.of(
-                "goog:chromeOptions", Map.of("args", flags),
+                "goog:chromeOptions",
+                        Files.exists(browser)
+                                ? Map.of("args", flags, "binary", browser.toString())
+                                : Map.of("args", flags),
                 "goog:loggingPrefs", Map.of("browser", "ALL"),
                 "timeouts", Map.of("script", 100_000, "implicit", 150_000));
     }

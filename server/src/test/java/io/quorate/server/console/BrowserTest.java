@@ -4,6 +4,7 @@ import static io.quorate.server.console.ServedCluster.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
 import java.io.BufferedReader;
 import java.io.PipedReader;
 import java.io.PipedWriter;
@@ -14,13 +15,12 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The console's pages in Chromium. Needs `chromedriver` on the PATH.
+/// The console's pages in Chromium.
 @Timeout(1000)
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class BrowserTest {
     private static final String MARKUP = "<img id=injected src=icon.svg>";
     private static final String LINK = "//span[@title='From node %d to node %d']";

@@ -19,11 +19,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Histories recorded with other tools, judged good or bad by them. They are not part of the
 /// project: `-Dquorate.histories=<directory>` says where they are.
+@EnabledIfSystemProperty(
+        named = "quorate.histories",
+        matches = ".+",
+        disabledReason = "checks the histories of other tools in -Dquorate.histories=DIR")
 class SampleHistoriesTest {
     private static final Pattern EDN_STEP =
             Pattern.compile("\\[:(append|r) (\\d+) (\\d+|nil|\\[[\\d ]*])]");
@@ -167,12 +171,6 @@ class SampleHistoriesTest {
     }
 
     private static List<String> lines(String name) throws IOException {
-        String directory = System.getProperty("quorate.histories");
-        Path file = Path.of(directory == null ? "histories" : directory, name);
-        if (!Files.exists(file)) {
-            System.err.println("SKIPPED: " + file + " is absent; set -Dquorate.histories");
-        }
-        Assumptions.assumeTrue(Files.exists(file), "the sample histories are absent");
-        return Files.readAllLines(file);
+        return Files.readAllLines(Path.of(System.getProperty("quorate.histories"), name));
     }
 }

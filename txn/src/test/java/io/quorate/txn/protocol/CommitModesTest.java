@@ -21,6 +21,8 @@ import io.quorate.region.api.RowLock;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.SimRandom;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -45,9 +47,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// The four ways to commit: how many rounds of consensus each waits for, and what becomes of it when its coordinator
 /// dies. `-Dquorate.seeds=N` repeats the deaths with other schedules and disturbances.
+@Scaled
 class CommitModesTest {
-    private static final int SEEDS =
-            Integer.getInteger("quorate.seeds", Boolean.getBoolean("quorate.full") ? 100 : 1);
     private static final Predicate<RegionRequest> NONE =
             Predicate.not(RegionRequest.class::isInstance);
     private static final Predicate<RegionRequest> PREWRITES = Prewrite.class::isInstance;
@@ -231,7 +232,7 @@ class CommitModesTest {
     @ParameterizedTest
     @EnumSource(Mode.class)
     void aDeadCoordinatorsTransactionEndsAsItsStepDemands(Mode mode) {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : Seeds.of(1, 100)) {
             try (ProtocolWorld world = new ProtocolWorld(seed)) {
                 List<Death> deaths = deaths(mode);
                 for (int i = 0; i < deaths.size(); i++) {

@@ -12,6 +12,8 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -28,17 +30,17 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 /// A row lock goes to the next waiter at once, and in turn. Times are simulated.
+@Scaled
 class HandOverTest {
     private static final TransactionOptions LOCKING =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, false, false, 0);
     private static final ByteSlice ROW = key("a0");
     private static final int SESSIONS = 6;
     private static final int ROUNDS = 12;
-    private static final int SEEDS = Integer.getInteger("quorate.seeds", 2);
 
     @Test
     void sessionsOnAHotRowTakeTurns() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed : Seeds.of(2, 50)) {
             try (ProtocolWorld world = new ProtocolWorld(seed)) {
                 List<Gateway> gateways = List.of(world.gateway(), world.gateway());
                 world.run(() -> {
@@ -60,7 +62,7 @@ class HandOverTest {
 
     @Test
     void noIncrementIsLostWhileTheRowMoves() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed : Seeds.of(2, 50)) {
             try (ProtocolWorld world = new ProtocolWorld(seed)) {
                 List<Gateway> gateways = List.of(world.gateway(), world.gateway());
                 world.run(() -> {

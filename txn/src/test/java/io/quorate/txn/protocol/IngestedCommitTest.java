@@ -15,6 +15,8 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.testing.RegionCluster;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
@@ -29,10 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Two-phase commits of many new keys, whose locks and versions regions replicate as files.
+@Scaled
 class IngestedCommitTest {
     private static final String FILES = "quorate_region_ingested_pages_total";
-    private static final int SEEDS =
-            Integer.getInteger("quorate.seeds", Boolean.getBoolean("quorate.full") ? 200 : 2);
 
     /// In each of two regions: too many for an async commit, and enough for the simulated engine's files.
     private static final int ROWS = 150;
@@ -198,7 +199,7 @@ class IngestedCommitTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, SEEDS);
+        return Seeds.from(1, 2, 200).longs();
     }
 
     /// A crash keeps the files and loses the batches before them. Just after a split, pessimistic locks are such batches.

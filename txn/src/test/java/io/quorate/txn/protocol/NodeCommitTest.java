@@ -18,6 +18,8 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimRandom;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitPolicy;
@@ -38,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commits over several regions that one node leads: what they cost, and that each region still answers for itself.
+@Scaled
 class NodeCommitTest {
     private static final String BATCH = "region-batch";
     private static final String SINGLE = "region";
@@ -315,7 +318,7 @@ class NodeCommitTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Boolean.getBoolean("quorate.full") ? 40 : 2);
+        return Seeds.from(1, 2, 40).longs();
     }
 
     /// Several clients write the same rows of all regions, while single regions split or change leaders and stores lose power.

@@ -7,6 +7,9 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.Usage;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.List;
@@ -17,11 +20,11 @@ import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Where many rounds of the scheduler lead.
+@Scaled
 class BalancerTest {
     @Test
     void aNewNodeGetsItsShareWithFewMoves() {
@@ -81,9 +84,7 @@ class BalancerTest {
 
     @Test
     void randomSizesAndDisksComeToRest() {
-        for (long seed = 220;
-                seed < 220 + (Boolean.getBoolean("quorate.full") ? 300 : 20);
-                seed++) {
+        for (long seed : Seeds.from(220, 20, 300)) {
             SplittableRandom random = new SplittableRandom(seed);
             int nodes = 4 + random.nextInt(10);
             ModelCluster cluster = new ModelCluster(seed);
@@ -267,7 +268,7 @@ class BalancerTest {
 
     /// Prints the figure of `docs/internals/measurements.md`.
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void plansForAThousandNodesAndAMillionRegions() {
         ModelCluster cluster = new ModelCluster(1);
         cluster.addNodes(1_000, 3);

@@ -7,6 +7,8 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.placement.report.GroupReport;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Co-location groups in a [ModelCluster].
+@Scaled
 class SlicesTest {
     private static final int TENANTS = 60;
     private static final Tenants GROUP = new Tenants(4);
@@ -31,7 +34,7 @@ class SlicesTest {
 
     @Test
     void randomClustersSpreadWholeTenantsAndComeToRest() {
-        for (int seed = 0; seed < (Boolean.getBoolean("quorate.full") ? 100 : 8); seed++) {
+        for (int seed : Seeds.of(8, 100)) {
             Random random = new Random(seed);
             int nodes = 3 + random.nextInt(10);
             Tenants group = new Tenants(2 + random.nextInt(6));
@@ -192,7 +195,7 @@ class SlicesTest {
 
     @Test
     void idleSlicesMergeIntoOneRegionFromWhereverTheyAre() {
-        for (int seed = 0; seed < (Boolean.getBoolean("quorate.full") ? 100 : 2); seed++) {
+        for (int seed : Seeds.of(2, 100)) {
             Tenants group = new Tenants(6 - seed % 5);
             ModelCluster cluster = spreadAndIdle(seed, 9 + seed % 4, seed % 2 == 0 ? 1 : 3, group);
             cluster.mergesAt = _ -> true;

@@ -5,15 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.raftstore.raft.membership.ConfState;
 import io.quorate.raftstore.raft.ready.RaftRole;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// No state within reach breaks a safety property. [RaftSearch] looks further.
+@Scaled
 class RaftSearchTest {
     private static final int STATES =
-            Integer.getInteger(
-                    "search.states", Boolean.getBoolean("quorate.full") ? 1_000_000 : 250_000);
+            Integer.getInteger("search.states", Tier.size(250_000, 1_000_000));
 
     @Test
     void everyStateWithinReachIsSafe() {

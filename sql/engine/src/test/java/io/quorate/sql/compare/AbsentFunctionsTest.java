@@ -3,13 +3,13 @@ package io.quorate.sql.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.testing.DefaultTier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
+@DefaultTier
 class AbsentFunctionsTest {
     private static final String PAGE = "docs/absent-functions.md";
     private static final String CALLABLE =
@@ -30,9 +30,7 @@ ORDER BY 1
                 Files.readString(
                         Files.exists(Path.of(PAGE)) ? Path.of(PAGE) : Path.of("../..", PAGE));
         Functions functions = Functions.builtin();
-        Optional<PostgresServer> started = PostgresServer.start();
-        Assumptions.assumeTrue(started.isPresent(), "PostgreSQL is not installed");
-        try (PostgresServer server = started.orElseThrow();
+        try (PostgresServer server = PostgresServer.start();
                 PostgresConnection postgres = server.connect()) {
             List<String> names = postgres.transcribe(CALLABLE).stream().skip(1).toList();
             assertThat(names).contains("lower", "to_tsvector");

@@ -1,12 +1,14 @@
 package io.quorate.sql.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
+import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,10 +22,9 @@ import org.junit.jupiter.api.Test;
 
 /// Runs generated ALTER TABLE statements with several subcommands here and on PostgreSQL, and compares whether they fail, the
 /// definitions and the rows. A statement grows by one subcommand at a time, at any place, and keeps those that succeed.
+@Scaled
+@DefaultTier
 final class AlterTableTest {
-    private static final int SEEDS =
-            Integer.getInteger("quorate.seeds", Boolean.getBoolean("quorate.full") ? 1_000 : 8);
-    private static final int FIRST = Integer.getInteger("quorate.first", 0);
     private static final int ATTEMPTS = 12;
 
     private static final String COLUMNS =
@@ -159,10 +160,8 @@ final class AlterTableTest {
 
     @Test
     void subcommandsRunInPostgresqlsOrder() throws IOException, InterruptedException {
-        Optional<PostgresServer> started = PostgresServer.start();
-        assumeTrue(started.isPresent());
         Set<String> differences = new TreeSet<>();
-        try (PostgresServer server = started.orElseThrow();
+        try (PostgresServer server = PostgresServer.start();
                 PostgresConnection postgres = server.connect();
                 Session session =
                         new LoneNode()
@@ -177,7 +176,7 @@ final class AlterTableTest {
                         "CREATE SCHEMA %1$s; SET search_path = %1$s, public"
                                 .formatted(shape.schema()));
                 servers.run(shape.setup().formatted(COLUMNS));
-                for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
+                for (int seed : Seeds.of(8, 1_000)) {
                     if (SHAPES.get(seed % SHAPES.size()).equals(shape)) {
                         grow(seed, shape, servers).ifPresent(differences::add);
                     }

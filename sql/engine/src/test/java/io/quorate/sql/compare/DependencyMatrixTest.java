@@ -1,8 +1,11 @@
 package io.quorate.sql.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /// Drops, renames and reassigns each kind of object under each kind of dependent, here and on PostgreSQL. Compares the
 /// SQLSTATE, the surviving objects with their owners, and the result of using the dependent afterwards.
+@Scaled
+@DefaultTier
 final class DependencyMatrixTest {
     private static final int SAMPLED_PAIRS = 4;
 
@@ -65,10 +69,8 @@ final class DependencyMatrixTest {
 
     @Test
     void statementsTreatDependentsAsInPostgresql() throws IOException, InterruptedException {
-        Optional<PostgresServer> started = PostgresServer.start();
-        assumeTrue(started.isPresent());
         List<String> differences = new ArrayList<>();
-        try (PostgresServer server = started.orElseThrow();
+        try (PostgresServer server = PostgresServer.start();
                 PostgresConnection postgres = server.connect();
                 QuorateSource quorate = QuorateSource.overNothing()) {
             List<Answer.Source> both = List.of(postgres, quorate);
@@ -99,11 +101,11 @@ final class DependencyMatrixTest {
 
     private static List<Pair> selected(List<Pair> all) {
         assertThat(all).extracting(Pair::name).containsAll(ALWAYS);
-        if (Boolean.getBoolean("quorate.full")) {
+        if (Tier.isLong()) {
             return all;
         }
         List<Pair> shuffled = new ArrayList<>(all);
-        Collections.shuffle(shuffled, new Random(Long.getLong("quorate.seed", 1)));
+        Collections.shuffle(shuffled, new Random(Seeds.single(1)));
         List<Pair> sample = shuffled.subList(0, SAMPLED_PAIRS);
         return all.stream()
                 .filter(pair -> ALWAYS.contains(pair.name()) || sample.contains(pair))

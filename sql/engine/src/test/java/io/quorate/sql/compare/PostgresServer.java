@@ -1,5 +1,6 @@
 package io.quorate.sql.compare;
 
+import io.quorate.testing.Prerequisite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// A PostgreSQL server of its own, over an empty database in a folder that goes with it. It listens on a
@@ -23,45 +23,37 @@ public final class PostgresServer implements AutoCloseable {
     private static final String TIMEOUT = "10s";
 
     private final Path folder;
-    private final int major;
+    private final Path programs;
 
     /// 0 until [#listen].
     private int port;
 
-    private PostgresServer(Path folder, int major) {
-        this.major = major;
+    private PostgresServer(Path folder, Path programs) {
+        this.programs = programs;
         this.folder = folder;
     }
 
-    /// Empty, and said so, where there is no PostgreSQL 15.
-    public static Optional<PostgresServer> start() throws IOException, InterruptedException {
+    public static PostgresServer start() throws IOException, InterruptedException {
         return start(REFERENCE);
     }
 
-    /// Empty if that major version is not installed.
-    public static Optional<PostgresServer> start(int major)
-            throws IOException, InterruptedException {
+    public static PostgresServer start(int major) throws IOException, InterruptedException {
         return start(major, "quorate");
     }
 
     /// [#connect] needs a role named `quorate`.
-    public static Optional<PostgresServer> start(int major, String superuser)
+    public static PostgresServer start(int major, String superuser)
             throws IOException, InterruptedException {
-        if (!Files.isExecutable(program(major, "initdb"))) {
-            System.err.println(
-                    "SKIPPED: nothing is compared with PostgreSQL, for there is none in "
-                            + programs(major));
-            return Optional.empty();
-        }
+        Path programs = Prerequisite.postgres(major).require();
         Path folder = Files.createTempDirectory("quorate-postgres");
         if (isRoot()) {
             Files.setOwner(
                     folder,
                     folder.getFileSystem()
                             .getUserPrincipalLookupService()
-                            .lookupPrincipalByName("postgres"));
+                            .lookupPrincipalByName("nobody"));
         }
-        PostgresServer server = new PostgresServer(folder, major);
+        PostgresServer server = new PostgresServer(folder, programs);
         String data = server.data();
         server.run(
                 "initdb",
@@ -77,7 +69,7 @@ public final class PostgresServer implements AutoCloseable {
                 "--lc-ctype=C.UTF-8",
                 "-N");
         server.control("start");
-        return Optional.of(server);
+        return server;
     }
 
     /// Restarts the server as after a crash, and returns the port on which it then also takes TCP connections on loopback.
@@ -118,14 +110,7 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     public static Path program(int major, String name) {
-        return programs(major).resolve(name);
-    }
-
-    private static Path programs(int major) {
-        return Path.of(
-                System.getProperty(
-                        major == REFERENCE ? "quorate.postgres" : "quorate.postgres" + major,
-                        "/usr/lib/postgresql/" + major + "/bin"));
+        return Prerequisite.postgres(major).require().resolve(name);
     }
 
     /// What `--host` takes; the port is the default one.
@@ -158,9 +143,9 @@ public final class PostgresServer implements AutoCloseable {
     private void run(String program, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         if (isRoot()) {
-            command.addAll(List.of("runuser", "-u", "postgres", "--"));
+            command.addAll(List.of("runuser", "-u", "nobody", "--"));
         }
-        command.add(program(major, program).toString());
+        command.add(programs.resolve(program).toString());
         command.addAll(List.of(arguments));
         Process process =
                 new ProcessBuilder(command)

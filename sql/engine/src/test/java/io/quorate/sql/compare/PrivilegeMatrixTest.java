@@ -1,12 +1,12 @@
 package io.quorate.sql.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
+import io.quorate.testing.DefaultTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /// Runs every statement as every role, here and on PostgreSQL, and compares whether and how it is refused. Each runs in
 /// a transaction that is rolled back.
+@DefaultTier
 final class PrivilegeMatrixTest {
     private static final List<String> ROLES =
             List.of(
@@ -41,8 +41,6 @@ final class PrivilegeMatrixTest {
 
     @Test
     void refusalsArePostgresqls() throws IOException, InterruptedException {
-        Optional<PostgresServer> started = PostgresServer.start();
-        assumeTrue(started.isPresent());
         List<String> lines =
                 Files.readAllLines(script()).stream()
                         .filter(line -> !line.isBlank() && !line.startsWith("#"))
@@ -50,7 +48,7 @@ final class PrivilegeMatrixTest {
         int divider = lines.indexOf("----");
         List<String> differences = new ArrayList<>();
         Set<String> outcomes = new HashSet<>();
-        try (PostgresServer server = started.orElseThrow();
+        try (PostgresServer server = PostgresServer.start();
                 PostgresConnection postgres = server.connect();
                 Session session =
                         new LoneNode()

@@ -1,19 +1,20 @@
 package io.quorate.sql.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
+import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,9 +22,11 @@ import org.junit.jupiter.api.Test;
 
 /// Runs every statement as every role, here and on PostgreSQL, and compares the answers and the rows that are left. One
 /// session runs them all, so each role meets the cached plans of the others.
+@Scaled
+@DefaultTier
 final class RowSecurityMatrixTest {
     private static final List<String> ROLES =
-            Boolean.getBoolean("quorate.full")
+            Tier.isLong()
                     ? List.of("exempt", "ann", "owner", "bob", "clerk", "aloof", "heir")
                     : List.of("ann", "clerk");
 
@@ -34,15 +37,13 @@ final class RowSecurityMatrixTest {
 
     @Test
     void rolesSeeAndChangeWhatTheyDoInPostgresql() throws IOException, InterruptedException {
-        Optional<PostgresServer> started = PostgresServer.start();
-        assumeTrue(started.isPresent());
         List<String> lines =
                 Files.readAllLines(script()).stream()
                         .filter(line -> !line.startsWith("#"))
                         .toList();
         int divider = lines.indexOf("----");
         List<String> differences = new ArrayList<>();
-        try (PostgresServer server = started.orElseThrow();
+        try (PostgresServer server = PostgresServer.start();
                 PostgresConnection postgres = server.connect();
                 Session session =
                         new LoneNode()

@@ -2,6 +2,7 @@ package io.quorate.sql.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.DefaultTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /// answer under each statement that has no `----` yet. Existing answers stay. A script that begins with
 /// `# PostgreSQL 18` runs on that version.
 @EnabledIfSystemProperty(named = "quorate.record", matches = ".+")
+@DefaultTier
 class ScriptRecordingTest {
     @Test
     void recordsMissingAnswers() throws IOException, InterruptedException {
@@ -23,7 +25,7 @@ class ScriptRecordingTest {
         for (String name : System.getProperty("quorate.record").split(",")) {
             Path script = folder.resolve(name + ".txt");
             assertThat(script).exists();
-            try (PostgresServer server = PostgresServer.start(majorOf(script)).orElseThrow();
+            try (PostgresServer server = PostgresServer.start(majorOf(script));
                     PostgresConnection postgres =
                             connect(server, Files.readAllLines(script).getFirst())) {
                 List<String> blocks = new ArrayList<>();

@@ -2,6 +2,8 @@ package io.quorate.sql.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /// built so far. A mutant may succeed or be refused, but never with an internal error.
 ///
 /// `-Dquorate.seed=N` chooses other mutants, `-Dquorate.seeds=N` runs that many seeds.
+@Scaled
 class StatementFuzzTest {
     private static final int MUTANTS_PER_STATEMENT = 8;
     private static final List<String> SCRIPTS =
@@ -107,8 +110,7 @@ class StatementFuzzTest {
 
     @Test
     void mutantsNeverCauseInternalErrors() throws IOException {
-        long first = Long.getLong("quorate.seed", 1);
-        for (long seed = first; seed < first + Long.getLong("quorate.seeds", 1); seed++) {
+        for (long seed : Seeds.from(1, 1, 10)) {
             for (String script : SCRIPTS) {
                 fuzz(script, seed);
             }

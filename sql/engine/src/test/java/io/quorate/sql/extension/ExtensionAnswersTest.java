@@ -8,22 +8,25 @@ import io.quorate.sql.compare.Chance;
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.sql.compare.QuorateSource;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /// Generated calls, and every character, give a live PostgreSQL's answers.
+@Scaled
+@DefaultTier
 final class ExtensionAnswersTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final boolean IS_FULL = Boolean.getBoolean("quorate.full");
-    private static final int ROUNDS = Integer.getInteger("quorate.queries", IS_FULL ? 10_000 : 100);
+    private static final long SEED = Seeds.single(1);
+    private static final int ROUNDS = Integer.getInteger("quorate.queries", Tier.size(100, 10_000));
 
     /// The short form leaves out ideographs, Hangul and the later planes.
     private static final String CHARACTERS =
-            IS_FULL
+            Tier.isLong()
                     ? "generate_series(1, 1114111) i WHERE i NOT BETWEEN 55296 AND 57343"
                     : "generate_series(1, 65535) i WHERE (i < 13312 OR i BETWEEN 42128 AND 44031 OR i > 63743)";
 
@@ -42,9 +45,7 @@ final class ExtensionAnswersTest {
 
     @Test
     void answersAreThoseOfPostgres() throws IOException, InterruptedException {
-        Optional<PostgresServer> found = PostgresServer.start();
-        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
-        try (PostgresServer server = found.get();
+        try (PostgresServer server = PostgresServer.start();
                 Answer.Source postgres = server.connect();
                 Answer.Source quorate = new QuorateSource(new LoneNode().engine())) {
             for (String extension : List.of("hstore", "ltree", "pg_trgm", "unaccent")) {

@@ -25,6 +25,9 @@ import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.hstore.Hstore;
 import io.quorate.sql.type.hstore.HstoreForm;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
@@ -37,11 +40,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The operator classes of `pg_trgm` and `hstore` lose no matching row, and the bytes of an hstore are sound.
+@Scaled
 final class ExtensionClassesTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
+    private static final long SEED = Seeds.single(1);
     private static final int ROUNDS =
-            Integer.getInteger(
-                    "quorate.queries", Boolean.getBoolean("quorate.full") ? 200_000 : 2_000);
+            Integer.getInteger("quorate.queries", Tier.size(2_000, 200_000));
 
     private static final Functions FUNCTIONS = Functions.builtin();
     private static final HstoreForm FORM = new HstoreForm();

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sql.compare.Answer;
 import io.quorate.sql.compare.Chance;
 import io.quorate.sql.compare.QuorateSource;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -12,15 +16,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A search of a GiST index finds the rows that a scan finds.
+@Scaled
 final class GistSearchesTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int ROUNDS =
-            Integer.getInteger("quorate.queries", Boolean.getBoolean("quorate.full") ? 100 : 1);
+    private static final long SEED = Seeds.single(1);
+    private static final int ROUNDS = Integer.getInteger("quorate.queries", Tier.size(1, 100));
     private static final int ROWS = 80;
 
     private final Chance chance = new Chance(SEED, 0);
@@ -40,7 +43,7 @@ final class GistSearchesTest {
     }
 
     @ParameterizedTest
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     @CsvSource({
         "num, numeric, -Infinity -1e400 -2.5 -1e-400 0 0.00 1 1.000000000000000000001 1.5 7 1e400 Infinity NaN",
         "float, float8, -Infinity -1 -0 0 0.5 1e300 NaN",

@@ -12,6 +12,9 @@ import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.inverted.TermQuery;
 import io.quorate.sql.inverted.TermSearch;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +25,11 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /// Random term queries over lists of very different densities find the rows that the reference evaluator does.
+@Scaled
 final class PostingScanTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
+    private static final long SEED = Seeds.single(1);
     private static final int QUERIES =
-            Integer.getInteger(
-                    "quorate.queries", Boolean.getBoolean("quorate.full") ? 20_000 : 200);
+            Integer.getInteger("quorate.queries", Tier.size(200, 20_000));
     private static final int ROWS = 1_500;
     private static final int TERMS = 16;
 

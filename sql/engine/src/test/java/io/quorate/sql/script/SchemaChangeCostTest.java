@@ -5,15 +5,18 @@ import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// A schema change costs what it changes, on its own node and on those that load it. Costs are allocated bytes.
+@Scaled
 final class SchemaChangeCostTest {
     private static final int FEW = 50;
-    private static final int MANY = Boolean.getBoolean("quorate.full") ? 5_000 : 250;
+    private static final int MANY = Tier.size(250, 5_000);
 
     /// The cheapest round counts; the first also loads classes and fills caches.
     private static final int ROUNDS = 2;

@@ -11,6 +11,8 @@ import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,11 +31,12 @@ import org.junit.jupiter.api.function.Executable;
 /// statement, `----` and what comes back, parted by blank lines. The answers are PostgreSQL 15's;
 /// only those of EXPLAIN and of a block directly below a remark `# Ours:` are our own, and only these are
 /// rewritten by `-Dregenerate=true`. `ScriptRecordingTest` fills in new blocks from PostgreSQL.
-/// `-Dquorate.scripts=a,b` runs only `a.txt` and `b.txt`. Without it or `-Pfull`, a quarter of the scripts
+/// `-Dquorate.scripts=a,b` runs only `a.txt` and `b.txt`. Otherwise, outside the long tier, a quarter of the scripts
 /// run again from cached plans, and another quarter from disk. A first remark `# Database: options` gives the options of CREATE DATABASE.
+@Scaled
 final class SessionScriptTest {
     private static final boolean REPEATS_ALL =
-            Boolean.getBoolean("quorate.full") || System.getProperty("quorate.scripts") != null;
+            Tier.isLong() || System.getProperty("quorate.scripts") != null;
 
     private static final List<String> CATALOG =
             List.of(

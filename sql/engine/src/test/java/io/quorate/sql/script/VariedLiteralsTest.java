@@ -9,6 +9,9 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.lex.Lexer;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,11 +29,12 @@ import org.junit.jupiter.api.TestFactory;
 /// Runs the queries and changes of the session scripts with other literals, from the cached plan of their shape and from a fresh plan.
 /// Both must give the same rows, error and notices, and leave the same in sequences and in the tables that the statement changes.
 ///
-/// `-Dquorate.seed` chooses the literals and a sample of the scripts, `-Dquorate.scripts=a,b` names scripts, and `-Pfull` takes all.
+/// `-Dquorate.seed` chooses the literals and a sample of the scripts, `-Dquorate.scripts=a,b` names scripts, and the long tier takes all.
+@Scaled
 final class VariedLiteralsTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
+    private static final long SEED = Seeds.single(1);
     private static final int VARIATIONS = 3;
-    private static final int ONE_SCRIPT_IN = Boolean.getBoolean("quorate.full") ? 1 : 100;
+    private static final int ONE_SCRIPT_IN = Tier.size(100, 1);
 
     /// Statements that may not end with other literals, that wait, or that report on the cache and its settings.
     private static final Pattern UNSUITABLE =

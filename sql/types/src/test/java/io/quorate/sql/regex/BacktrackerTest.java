@@ -2,6 +2,8 @@ package io.quorate.sql.regex;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.regex.Matcher;
@@ -9,6 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// Back references that involve lookarounds match as in `java.util.regex`, which release 0.2.0 used.
+@Scaled
 final class BacktrackerTest {
     /// Each `@` stands for a generated pattern without groups.
     private static final List<String> FORMS =
@@ -23,7 +26,7 @@ final class BacktrackerTest {
                     "(@)\\1*+@",
                     "(?i)(?=(@))(@)(?!\\2(?=\\1))");
 
-    private final SplittableRandom random = new SplittableRandom(Long.getLong("quorate.seed", 1));
+    private final SplittableRandom random = new SplittableRandom(Seeds.single(1));
 
     @Test
     void generatedPatternsMatchAsInJava() {

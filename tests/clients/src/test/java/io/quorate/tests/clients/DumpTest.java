@@ -1,9 +1,10 @@
 package io.quorate.tests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -24,10 +25,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// PostgreSQL's own programs move a database with every kind of object between Quorate and PostgreSQL.
 /// Each copy must look as the original does on PostgreSQL. By default each direction runs in one format;
-/// `-Pfull` runs all of them.
+/// The long tier runs all of them.
 @ExtendWith(ClusterExtension.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
+@Scaled
 class DumpTest {
     static final String OBJECTS = "src/test/resources/dump/objects.sql";
     private static final String DESCRIBE = "src/test/resources/dump/describe.sql";
@@ -103,8 +105,7 @@ class DumpTest {
 
     @BeforeAll
     void createSources(TestCluster cluster) throws IOException, InterruptedException {
-        server = PostgresServer.start().orElse(null);
-        assumeTrue(server != null, "PostgreSQL 15 is installed");
+        server = PostgresServer.start();
         postgres = new Server("postgres", server.host(), 5432);
         quorate = new Server("quorate", "127.0.0.1", cluster.ports().getFirst());
         otherNode = new Server("quorate", "127.0.0.1", cluster.ports().getLast());
@@ -250,8 +251,7 @@ class DumpTest {
         List<DynamicTest> tests = new ArrayList<>();
         for (List<Server> direction : directions) {
             for (Format format : Format.values()) {
-                if (Boolean.getBoolean("quorate.full")
-                        || format.ordinal() == directions.indexOf(direction)) {
+                if (Tier.isLong() || format.ordinal() == directions.indexOf(direction)) {
                     Server from = direction.getFirst();
                     Server to = direction.getLast();
                     String name =

@@ -1,22 +1,21 @@
 package io.quorate.tests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.clients.DumpTest.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Dumps of PostgreSQL 16 to 18 with every kind of object restore without an error, and the programs of those versions
 /// work against Quorate.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 @Timeout(900)
 class NewerDumpsTest {
     private static final String NEWER = "src/test/resources/dump/newer.sql";
@@ -29,8 +28,7 @@ class NewerDumpsTest {
     @ValueSource(ints = {16, 17, 18})
     void dumpsRestoreAndProgramsWork(int major, @TempDir Path folder)
             throws IOException, InterruptedException {
-        PostgresServer server = PostgresServer.start(major, "postgres").orElse(null);
-        assumeTrue(server != null, "PostgreSQL " + major + " is installed");
+        PostgresServer server = PostgresServer.start(major, "postgres");
         try (server;
                 TestCluster cluster = new TestCluster()) {
             Server postgres = new Server("postgres", server.host(), 5432, major, "postgres");

@@ -1,16 +1,16 @@
 package io.quorate.tests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.embedded.QuorateCluster;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.sql.catalog.CatalogKind;
-import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -32,8 +32,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Creates an object of every [CatalogKind] and alters it at random. Each must look the same after a restart, in the copy of a
-/// template, in a restored database or schema, after a FLASHBACK, and in a loaded dump. `-Pfull` also restores the whole cluster.
+/// template, in a restored database or schema, after a FLASHBACK, and in a loaded dump. The long tier also restores the whole cluster.
 @Timeout(300)
+@Scaled
 class ObjectKindsTest {
     /// The first database has key ranges of its own, so the objects begin there.
     private static final String SOURCE = QuorateCluster.DATABASE;
@@ -44,16 +45,7 @@ class ObjectKindsTest {
     private final Set<String> oids = new HashSet<>();
 
     static LongStream seeds() {
-        Long only = Long.getLong("quorate.seed");
-        long first = Long.getLong("quorate.first", 1);
-        return only != null
-                ? LongStream.of(only)
-                : LongStream.range(
-                        first,
-                        first
-                                + Long.getLong(
-                                        "quorate.seeds",
-                                        Boolean.getBoolean("quorate.full") ? 10 : 1));
+        return Seeds.from(1, 1, 10).longs();
     }
 
     @ParameterizedTest(name = "-Dquorate.seed={0}")
@@ -69,7 +61,7 @@ class ObjectKindsTest {
             cluster.restart(2);
             expectOriginal(cluster);
             quorate("backup", backup, "--url", cluster.jdbcUrl());
-            if (Boolean.getBoolean("quorate.full")) {
+            if (Tier.isLong()) {
                 try (QuorateCluster empty = QuorateCluster.start()) {
                     quorate("restore", backup, "--url", empty.jdbcUrl());
                     expectOriginal(empty);
@@ -102,9 +94,6 @@ class ObjectKindsTest {
                 }
             }
 
-            assumeTrue(
-                    Files.isExecutable(PostgresServer.program("pg_dump")),
-                    "PostgreSQL 15 is installed");
             String dump = "--file=" + folder.resolve("dump.sql");
             postgres(cluster, "pg_dump", dump, "copied");
             postgres(

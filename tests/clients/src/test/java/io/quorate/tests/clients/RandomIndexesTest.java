@@ -5,6 +5,8 @@ import static io.quorate.tests.clients.Rows.query;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A split table with random indexes answers as a copy without any.
 @ExtendWith(ClusterExtension.class)
+@Scaled
 class RandomIndexesTest {
     private static final int ROWS = 120;
     private static final int QUERIES = 40;
@@ -68,10 +71,9 @@ class RandomIndexesTest {
 
     @Test
     void indexesDoNotChangeAnswers(TestCluster cluster) throws SQLException {
-        int seeds =
-                Integer.getInteger("quorate.seeds", Boolean.getBoolean("quorate.full") ? 200 : 2);
         int byIndex = 0;
-        for (int seed = 0; seed < seeds; seed++) {
+        Seeds seeds = Seeds.of(2, 200);
+        for (int seed : seeds) {
             try (Connection connection = cluster.connect()) {
                 random = new Random(new SplittableRandom(seed).nextLong());
                 String[] setup = setup(seed);
@@ -99,7 +101,9 @@ class RandomIndexesTest {
                         "DROP TABLE ri_indexed, ri_plain");
             }
         }
-        assertThat(byIndex).as("queries that used an index").isGreaterThan(seeds * QUERIES / 2);
+        assertThat(byIndex)
+                .as("queries that used an index")
+                .isGreaterThan(seeds.drawn() * QUERIES / 2);
     }
 
     private static void compare(Connection connection, String sql, String[] setup)

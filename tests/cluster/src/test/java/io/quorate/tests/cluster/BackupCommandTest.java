@@ -11,6 +11,7 @@ import io.quorate.server.backup.JobContext;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import io.quorate.testing.LongTier;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -26,7 +27,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `quorate backup` and `quorate restore` over real connections.
@@ -101,7 +101,7 @@ ALTER ROLE quorate PASSWORD 'old'\
 
     /// The node that is killed is the first gateway and has replicas of everything.
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aNodeIsKilledInTheMiddleWhileTheBankRuns() throws Exception {
         Path backups = directory.resolve("backups");
         try (NodeProcesses nodes = new NodeProcesses(MAIN, 3, directory.resolve("source"), null)) {

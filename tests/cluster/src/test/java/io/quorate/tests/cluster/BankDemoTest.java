@@ -3,12 +3,14 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,8 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// `quorate demo bank` by its exit status.
+@Scaled
 final class BankDemoTest {
-    private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final int BOOKS_BALANCE = 0;
     private static final int BOOKS_DO_NOT_BALANCE = 1;
 
@@ -28,19 +30,19 @@ final class BankDemoTest {
 
     /// [TarballIT] has the short form.
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void booksBalance() {
         assertThat(bank("--seconds", "60")).as("%s", output).isEqualTo(BOOKS_BALANCE);
     }
 
     @Test
     void booksBalanceWhileNodesAreKilled() {
-        int status = bank("--seconds", FULL ? "300" : "10", "--kill-every", "3");
+        int status = bank("--seconds", Tier.isLong() ? "300" : "10", "--kill-every", "3");
         assertThat(status).as("%s", output).isEqualTo(BOOKS_BALANCE);
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void booksBalanceAtSerializableUnderPausesAndPartitions() {
         int status =
                 bank(
@@ -65,7 +67,7 @@ final class BankDemoTest {
         "one-way-partition, one-way partitions",
         "partial-partition, partial partitions"
     })
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void booksBalanceUnderAGrayFailure(String option, String counted) {
         int status = bank("--seconds=30", "--workers=3", "--" + option + "-every=5");
         assertThat(status).as("%s", output).isEqualTo(BOOKS_BALANCE);
@@ -73,7 +75,7 @@ final class BankDemoTest {
     }
 
     static List<String> brokenRules() {
-        return FULL
+        return Tier.isLong()
                 ? List.of("read-latest", "no-lock-check", "lost-secondary")
                 : List.of("read-latest");
     }

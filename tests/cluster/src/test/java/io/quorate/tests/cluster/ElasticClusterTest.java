@@ -3,6 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testing.LongTier;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real processes join and leave, as docs/cluster.md describes.
@@ -63,7 +63,7 @@ final class ElasticClusterTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void allOriginalNodesAreReplacedUnderLoad() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(directory, 6)) {
             String peers =
@@ -112,7 +112,7 @@ final class ElasticClusterTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aClusterOfRelease0ce4d19fSplitsMergesGrowsAndShrinks() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(directory, 4);
                 FileSystem released = FileSystems.newFileSystem(RELEASED_DATA)) {

@@ -3,14 +3,14 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The HTTP port of a real process whose cluster loses its majority.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class HealthCheckTest {
     @Test
     void aNodeWithoutAMajorityIsLiveButNotReady(@TempDir Path directory) {

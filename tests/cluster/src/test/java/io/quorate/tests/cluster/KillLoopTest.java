@@ -1,6 +1,8 @@
 package io.quorate.tests.cluster;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tools.bank.cluster.JdbcUrls;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
@@ -9,6 +11,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -17,9 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes are killed as by `kill -9` while clients write, again and again. After each restart the killed
 /// node shows every write that happened, once.
+@Scaled
 final class KillLoopTest {
-    private static final int CYCLES =
-            Integer.getInteger("quorate.cycles", Boolean.getBoolean("quorate.full") ? 200 : 2);
     private static final int NODES = 3;
     private static final int WRITES_MAX = 150;
     private static final long READY_SECONDS = 90;
@@ -28,7 +30,7 @@ final class KillLoopTest {
     /// starts.
     private static final int SPECIAL_EVERY = 5;
 
-    private final Random random = new Random();
+    private final Random random = new Random(0);
     private final List<Long> restartMillis = new ArrayList<>();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -39,7 +41,8 @@ final class KillLoopTest {
         try (NodeProcesses nodes =
                         new NodeProcesses(QuorateCommand.class.getName(), NODES, directory, null);
                 Workload workload = new Workload(nodes.urls(), directory.resolve("acknowledged"))) {
-            for (int cycle = 1; cycle <= CYCLES; cycle++) {
+            for (int cycle : Seeds.from(1, 2, 200)) {
+                random.setSeed(new SplittableRandom(cycle).nextLong());
                 int victim = random.nextInt(NODES);
                 workload.start();
                 workload.awaitWrites(random.nextInt(WRITES_MAX));
@@ -79,7 +82,7 @@ final class KillLoopTest {
         System.out.printf(
                 "%d cycles: %d acknowledged writes, none lost, none applied twice; %d answers lost; a"
                         + " killed node answers after %d ms (median; longest %d ms)%n",
-                CYCLES,
+                sorted.size(),
                 workload.acknowledged(),
                 workload.unanswered(),
                 sorted.get(sorted.size() / 2),

@@ -3,6 +3,8 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -10,9 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Statements whose rows or locks add up to more than one message between nodes can carry.
+@Scaled
 final class LargeRowsTest {
     /// The quick form needs several replies, but stays below the limit of a message.
-    private static final int ROWS = Boolean.getBoolean("quorate.full") ? 200 : 20;
+    private static final int ROWS = Tier.size(20, 200);
 
     @TempDir private Path directory;
 

@@ -7,6 +7,7 @@ import io.quorate.sim.check.Anomaly;
 import io.quorate.sim.check.ListAppendChecker;
 import io.quorate.sim.check.Operation;
 import io.quorate.sim.check.Transaction;
+import io.quorate.testing.LongTier;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -30,13 +31,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients read and append to lists over JDBC while nodes are killed, paused and cut off. `-Dquorate.cycles=N` says how
 /// often each of these happens.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class ListAppendTest {
     private static final int CYCLES = Integer.getInteger("quorate.cycles", 1);
     private static final int NODES = 3;

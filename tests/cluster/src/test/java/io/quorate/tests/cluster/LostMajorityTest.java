@@ -22,7 +22,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two of three processes are destroyed while a bank works, and `quorate recover` gives it back from the third.
@@ -46,7 +45,6 @@ final class LostMajorityTest {
     @TempDir private Path directory = Path.of("");
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void theThirdNodeGivesBackTheBank() throws Exception {
         Path survivor = directory.resolve("node-3");
         Path recovered = directory.resolve("recovered");

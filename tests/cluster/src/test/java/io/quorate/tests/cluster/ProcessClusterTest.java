@@ -3,17 +3,17 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three `quorate node` processes, each of which is killed in turn. [KillLoopTest] has the short form.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class ProcessClusterTest {
     private static final String MAIN = QuorateCommand.class.getName();
     private static final String UNIQUE_VIOLATION = "23505";

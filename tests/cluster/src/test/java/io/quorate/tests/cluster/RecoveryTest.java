@@ -3,6 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,13 +12,12 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What docs/cluster.md promises an operator, on real processes.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class RecoveryTest {
     private static final String MAIN = QuorateCommand.class.getName();
     @TempDir private Path directory;

@@ -3,57 +3,54 @@ package io.quorate.tests.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.SecondJvm;
+import io.quorate.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
-/// Runs a test once per seed: `-Dquorate.seeds=1000` says how many, `-Dquorate.first=1000` from
-/// which on (0 if not said), `-Dquorate.seed=42` chooses one. Stops at the first seed that fails,
-/// and names the command that repeats it.
+/// Runs a test once for each of its [Seeds], on all processors. It stops at the first seed that fails, and names it.
 public final class SeedRunner {
-    private static final int THREADS = 2;
+    /// The heap that a simulated cluster may need.
+    private static final long SEED_BYTES = 400L << 20;
 
-    private final String test;
-    private final int seedsByDefault;
+    private static final int THREADS =
+            Math.clamp(
+                    Runtime.getRuntime().maxMemory() / SEED_BYTES,
+                    1,
+                    Runtime.getRuntime().availableProcessors());
 
-    /// `test` is what `-Dtest` takes, `Class#method`.
-    public SeedRunner(String test, int seedsByDefault) {
-        this.test = test;
-        this.seedsByDefault = seedsByDefault;
+    private final Seeds seeds;
+
+    /// A test with the same number of seeds in each tier.
+    public SeedRunner(int count) {
+        this(count, count);
     }
 
-    /// A test that runs more seeds under `-Pfull`.
-    public SeedRunner(String test, int shortSeeds, int fullSeeds) {
-        this(test, Boolean.getBoolean("quorate.full") ? fullSeeds : shortSeeds);
+    public SeedRunner(int shortCount, int longCount) {
+        seeds = Seeds.of(shortCount, longCount);
     }
 
-    /// Calls `body` with each seed, from two threads; throws what the body threw.
+    private record Failure(long seed, Throwable cause) {}
+
+    /// Calls `body` with each seed, from several threads.
     public void run(LongConsumer body) {
-        Long only = Long.getLong("quorate.seed");
-        if (only != null) {
-            body.accept(only);
-            return;
-        }
-        long first = Long.getLong("quorate.first", 0);
-        long end = first + Long.getLong("quorate.seeds", seedsByDefault);
-        AtomicLong next = new AtomicLong(first);
-        AtomicReference<AssertionError> failure = new AtomicReference<>();
+        AtomicReference<Failure> failure = new AtomicReference<>();
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < THREADS; i++) {
             threads.add(
-                    Thread.ofPlatform()
-                            .name("seeds-" + i)
-                            .start(() -> runSeeds(next, end, body, failure)));
+                    Thread.ofPlatform().name("seeds-" + i).start(() -> runSeeds(body, failure)));
         }
         threads.forEach(SeedRunner::join);
-        AssertionError failed = failure.get();
+        Failure failed = failure.get();
         if (failed != null) {
-            throw failed;
+            seeds.blame(failed.seed());
+            throw new AssertionError(
+                    "with -Dquorate.seed=" + failed.seed() + ": " + failed.cause(), failed.cause());
         }
     }
 
@@ -71,28 +68,16 @@ public final class SeedRunner {
         assertThat(there).hasSize(seeds).isEqualTo(here);
     }
 
-    private void runSeeds(
-            AtomicLong next, long end, LongConsumer body, AtomicReference<AssertionError> failure) {
-        for (long seed = next.getAndIncrement(); seed < end; seed = next.getAndIncrement()) {
-            if (failure.get() != null) {
-                return;
-            }
+    private void runSeeds(LongConsumer body, AtomicReference<Failure> failure) {
+        for (OptionalLong seed = seeds.draw();
+                seed.isPresent() && failure.get() == null;
+                seed = seeds.draw()) {
             try {
-                body.accept(seed);
+                body.accept(seed.getAsLong());
             } catch (Throwable e) {
-                failure.compareAndSet(null, new AssertionError(command(seed), e));
-                return;
+                failure.compareAndSet(null, new Failure(seed.getAsLong(), e));
             }
         }
-    }
-
-    private String command(long seed) {
-        return "seed "
-                + seed
-                + " failed; repeat it with\n  mvn -q -pl tests/sim -am verify -Dtest='"
-                + test
-                + "' -Dsurefire.failIfNoSpecifiedTests=false -Dquorate.seed="
-                + seed;
     }
 
     private static void join(Thread thread) {

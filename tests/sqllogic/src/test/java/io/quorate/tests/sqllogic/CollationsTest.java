@@ -8,29 +8,30 @@ import io.quorate.sql.QuorateSql;
 import io.quorate.sql.compare.Answer;
 import io.quorate.sql.compare.PostgresConnection;
 import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Generated comparisons, sorts and changes under ICU collations answer as in PostgreSQL, on three nodes, over a plain
 /// table, one with split indexes and a partitioned one. The characters are those whose order ICU's versions agree on.
 /// The collations are those of columns, then the default of a database, then a nondeterministic one.
+@Scaled
 final class CollationsTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int QUERIES =
-            Integer.getInteger("quorate.queries", Boolean.getBoolean("quorate.full") ? 2_000 : 50);
+    private static final long SEED = Seeds.single(1);
+    private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(50, 2_000));
     private static final int ROWS = 150;
     private static final String CHARACTERS = "aAäÄbBeéöZzåß19 _";
     private static final String COLUMNS =
@@ -43,10 +44,8 @@ final class CollationsTest {
 
     @Test
     void answersAreThoseOfPostgres(@TempDir Path data) throws IOException, InterruptedException {
-        Optional<PostgresServer> found = PostgresServer.start();
-        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
         InetAddress host = InetAddress.getLoopbackAddress();
-        try (PostgresServer server = found.get();
+        try (PostgresServer server = PostgresServer.start();
                 LocalCluster cluster =
                         LocalCluster.start(
                                 3,

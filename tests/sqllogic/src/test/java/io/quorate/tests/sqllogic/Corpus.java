@@ -1,5 +1,6 @@
 package io.quorate.tests.sqllogic;
 
+import io.quorate.testing.Tier;
 import io.quorate.tools.slt.SltReport;
 import io.quorate.tools.slt.SltRunner;
 import java.io.IOException;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class Corpus {
     private static final int FAILURES_KEPT = 5;
 
-    /// About 200 records of most files, and 500 with `-Pfull`.
-    private static final int BEGINNING_CHARS = Boolean.getBoolean("quorate.full") ? 80_000 : 32_000;
+    /// About 200 records of most files, and 500 in the long tier.
+    private static final int BEGINNING_CHARS = Tier.size(32_000, 80_000);
 
     /// SQLite gives any value a sign; PostgreSQL has no such operator for text either.
     private static final String POSTGRESQL_FAILS_TOO =
@@ -47,11 +48,6 @@ final class Corpus {
         return report.failures().stream()
                 .filter(failure -> !failure.reason().startsWith(POSTGRESQL_FAILS_TOO))
                 .toList();
-    }
-
-    /// Whether the jar is on the class path.
-    static boolean isPresent() {
-        return Corpus.class.getResource("/test/select1.test") != null;
     }
 
     /// Runs a file by its path in the corpus, such as `select1.test` or

@@ -8,6 +8,8 @@ import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.StorageConfig;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tools.slt.SltReport;
 import io.quorate.tools.slt.SltRunner;
 import java.io.IOException;
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The SQLite corpus over pgwire on a three-node cluster in this process, under its conditions for
 /// PostgreSQL.
+@Scaled
 class CorpusTest {
     private static final String HOST = "127.0.0.1";
 
@@ -69,7 +72,7 @@ class CorpusTest {
     }
 
     static List<String> wholeFiles() {
-        return Boolean.getBoolean("quorate.full")
+        return Tier.isLong()
                 ? List.of("select1.test", "select2.test", "select3.test")
                 : List.of("select1.test");
     }

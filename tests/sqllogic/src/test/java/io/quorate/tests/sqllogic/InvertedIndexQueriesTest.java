@@ -6,6 +6,10 @@ import io.quorate.sql.compare.Answer;
 import io.quorate.sql.compare.Judge;
 import io.quorate.sql.compare.PostgresConnection;
 import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sqllogic.cluster.Database;
 import io.quorate.tests.sqllogic.cluster.MemoryDatabase;
 import io.quorate.tests.sqllogic.cluster.RestlessCluster;
@@ -13,22 +17,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Generated searches and changes give PostgreSQL's rows with inverted indexes and without, before and after ANALYZE, also
 /// over the transaction's own writes.
+@Scaled
 final class InvertedIndexQueriesTest {
-    private static final boolean FULL = Boolean.getBoolean("quorate.full");
-    private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int SEEDS = Integer.getInteger("quorate.seeds", FULL ? 12 : 1);
-    private static final int QUERIES = Integer.getInteger("quorate.queries", FULL ? 2_000 : 120);
-    private static final int ROWS = FULL ? 2_000 : 300;
+    private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(120, 2_000));
+    private static final int ROWS = Tier.size(300, 2_000);
 
     private static final String INDEXED = "SET enable_seqscan = off; SET enable_bitmapscan = on";
     private static final String UNINDEXED = "SET enable_seqscan = on; SET enable_bitmapscan = off";
@@ -37,9 +36,7 @@ final class InvertedIndexQueriesTest {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        Optional<PostgresServer> found = PostgresServer.start();
-        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
-        server = found.get();
+        server = PostgresServer.start();
     }
 
     @AfterAll
@@ -52,17 +49,18 @@ final class InvertedIndexQueriesTest {
     @Test
     void inMemory() throws IOException {
         try (Database database = new MemoryDatabase()) {
-            for (long seed = SEED; seed < SEED + SEEDS; seed++) {
+            for (long seed : Seeds.from(1, 1, 12)) {
                 compare(database, seed, ROWS, QUERIES);
             }
         }
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void whileRegionsSplit(@TempDir Path data) throws IOException {
-        try (RestlessCluster cluster = new RestlessCluster(data, SEED)) {
-            compare(cluster, SEED, ROWS / 4, QUERIES / 5);
+        long seed = Seeds.single(1);
+        try (RestlessCluster cluster = new RestlessCluster(data, seed)) {
+            compare(cluster, seed, ROWS / 4, QUERIES / 5);
             cluster.assertDisturbed();
         }
     }

@@ -8,6 +8,9 @@ import io.quorate.sql.QuorateSql;
 import io.quorate.sql.compare.Answer;
 import io.quorate.sql.compare.PostgresConnection;
 import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,7 +24,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -29,11 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Selective queries give PostgreSQL's answers, and read not many more keys than PostgreSQL reads rows.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Scaled
 final class OrmQueriesTest {
-    private static final boolean FULL = Boolean.getBoolean("quorate.full");
-    private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int QUERIES = Integer.getInteger("quorate.queries", FULL ? 2_000 : 30);
-    private static final int USERS = Integer.getInteger("quorate.users", FULL ? 2_000 : 300);
+    private static final long SEED = Seeds.single(1);
+    private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(30, 2_000));
+    private static final int USERS = Integer.getInteger("quorate.users", Tier.size(300, 2_000));
 
     /// The rows and index entries that PostgreSQL's scans have returned in this session's last transactions.
     private static final String ROWS_READ =
@@ -45,9 +47,7 @@ final class OrmQueriesTest {
 
     @BeforeAll
     void createTables(@TempDir Path data) throws IOException, InterruptedException {
-        Optional<PostgresServer> found = PostgresServer.start();
-        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
-        postgres = closeLater(closeLater(found.get()).connect());
+        postgres = closeLater(closeLater(PostgresServer.start()).connect());
         LocalCluster cluster =
                 closeLater(
                         LocalCluster.start(

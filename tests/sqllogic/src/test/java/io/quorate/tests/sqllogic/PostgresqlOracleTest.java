@@ -1,30 +1,37 @@
 package io.quorate.tests.sqllogic;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.LongTier;
 import io.quorate.tools.slt.SltReport;
 import io.quorate.tools.slt.SltUrl;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The runner itself, judged by a PostgreSQL that is known to be right:
-/// `-Dquorate.slt.postgresql=postgresql://user@host:port/db` names one with an empty database.
+/// The runner itself, judged by a PostgreSQL that is known to be right.
 class PostgresqlOracleTest {
-    private static final String PROPERTY = "quorate.slt.postgresql";
-
-    private String url = "";
+    private PostgresServer server;
+    private String url;
 
     @BeforeEach
-    void needsAPostgresql() {
-        url = System.getProperty(PROPERTY, "");
-        assumeThat(url).as("SKIPPED: no PostgreSQL in -D" + PROPERTY).isNotEmpty();
+    void startServer() throws IOException, InterruptedException {
+        server = PostgresServer.start();
+        url = "postgresql://quorate@127.0.0.1:" + server.listen() + "/postgres";
+    }
+
+    @AfterEach
+    void stopServer() {
+        if (server != null) {
+            server.close();
+        }
     }
 
     @Test
@@ -56,8 +63,8 @@ class PostgresqlOracleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"select1.test", "select2.test", "select3.test"})
+    @LongTier
     void theCorpusPassesOnPostgresql(String file) throws IOException, SQLException {
-        assumeThat(Corpus.isPresent()).as("SKIPPED: the corpus is not there").isTrue();
         try (Connection connection = connect()) {
             SltReport report = Corpus.run(connection, file);
             assertThat(report.failures()).isEmpty();

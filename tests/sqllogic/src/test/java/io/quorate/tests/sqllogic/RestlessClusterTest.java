@@ -7,6 +7,9 @@ import io.quorate.sql.compare.Chance;
 import io.quorate.sql.compare.PostgresConnection;
 import io.quorate.sql.compare.queries.Queries;
 import io.quorate.sql.compare.queries.SampleTables;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sqllogic.cluster.Database;
 import io.quorate.tests.sqllogic.cluster.MemoryDatabase;
 import io.quorate.tests.sqllogic.cluster.RestlessCluster;
@@ -34,15 +37,16 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// The corpus brings its answers. Scripts and generated queries print dates, so their reference is the
 /// in-memory engine with the same settings, which the tests of the SQL module compare with PostgreSQL.
+@Scaled
 final class RestlessClusterTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final boolean FULL = Boolean.getBoolean("quorate.full");
-    private static final int QUERIES = Integer.getInteger("quorate.queries", FULL ? 3_000 : 100);
+    private static final long SEED = Seeds.single(1);
+    private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(100, 3_000));
 
     /// A regular expression for the names of the scripts to run.
     private static final String SCRIPTS =
             System.getProperty(
-                    "quorate.scripts", FULL ? ".*" : "implied-writes|expression-indexes|merge");
+                    "quorate.scripts",
+                    Tier.isLong() ? ".*" : "implied-writes|expression-indexes|merge");
 
     /// Statements that report on the execution itself, or on regions, which the reference lacks.
     private static final Pattern ABOUT_EXECUTION =
@@ -141,7 +145,7 @@ final class RestlessClusterTest {
     @Test
     void theCorpusSamplePasses() throws IOException, SQLException {
         List<String> files = new ArrayList<>(List.of("select1.test"));
-        if (FULL) {
+        if (Tier.isLong()) {
             files.addAll(Corpus.SAMPLE);
         }
         try (RestlessCluster cluster = new RestlessCluster(data, SEED);

@@ -11,30 +11,27 @@ import io.quorate.sql.compare.PostgresConnection;
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.sql.compare.queries.Queries;
 import io.quorate.sql.compare.queries.SampleTables;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Generated queries on three nodes, over tables and indexes that are split at random, answer as in
 /// PostgreSQL. Even seeds analyze the tables, and a quarter of the queries run on all nodes where they can.
+@Scaled
 final class SplitTablesTest {
     private static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
-    private static final long SEED = Long.getLong("quorate.seed", 4);
-    private static final int SEEDS = Integer.getInteger("quorate.seeds", 1);
     private static final int QUERIES =
-            Integer.getInteger(
-                    "quorate.queries", Boolean.getBoolean("quorate.full") ? 20_000 : 200);
+            Integer.getInteger("quorate.queries", Tier.size(200, 20_000));
 
     @Test
     void answersAreThoseOfPostgres(@TempDir Path data) throws IOException, InterruptedException {
-        Optional<PostgresServer> found = PostgresServer.start();
-        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
-        try (PostgresServer server = found.get();
+        try (PostgresServer server = PostgresServer.start();
                 LocalCluster cluster =
                         LocalCluster.start(
                                 3,
@@ -51,7 +48,7 @@ final class SplitTablesTest {
                                         InetAddress.getLoopbackAddress(),
                                         cluster.listen(HOST, 0, true).getLast()),
                                 QuorateSql.DATABASE)) {
-            for (long seed = SEED; seed < SEED + SEEDS; seed++) {
+            for (long seed : Seeds.from(4, 1, 4)) {
                 compare(seed, postgres, quorate);
             }
         }

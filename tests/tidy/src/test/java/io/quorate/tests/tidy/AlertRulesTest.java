@@ -1,12 +1,12 @@
 package io.quorate.tests.tidy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.common.metrics.MetricHelp;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Prerequisite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -15,8 +15,6 @@ import org.junit.jupiter.api.Test;
 /// The alert rules in `examples/prometheus`.
 class AlertRulesTest {
     private static final Path FOLDER = Code.root().resolve("examples/prometheus");
-    private static final Path PROMTOOL =
-            Path.of(System.getProperty("quorate.promtool", "/usr/bin/promtool"));
 
     @Test
     void theyUseMetricsThatExist() {
@@ -31,8 +29,8 @@ class AlertRulesTest {
     }
 
     @Test
+    @LongTier
     void promtoolAcceptsThem() throws IOException, InterruptedException {
-        assumeTrue(Files.isExecutable(PROMTOOL), "promtool is installed");
         promtool("check", "alerts.yml");
         promtool("test", "alerts-test.yml");
     }
@@ -40,7 +38,8 @@ class AlertRulesTest {
     private static void promtool(String command, String file)
             throws IOException, InterruptedException {
         Process process =
-                new ProcessBuilder(PROMTOOL.toString(), command, "rules", file)
+                new ProcessBuilder(
+                                Prerequisite.PROMTOOL.require().toString(), command, "rules", file)
                         .directory(FOLDER.toFile())
                         .redirectErrorStream(true)
                         .start();

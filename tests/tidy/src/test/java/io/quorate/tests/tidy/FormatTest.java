@@ -35,7 +35,7 @@ class FormatTest {
                 Files.writeString(file, formatted(file));
             }
         } else {
-            assertThat(wrong).as("run: mvn -pl tests/tidy test -Dtidy.fix=true").isEmpty();
+            assertThat(wrong).as("run: tests/run FormatTest -Dtidy.fix=true").isEmpty();
         }
     }
 

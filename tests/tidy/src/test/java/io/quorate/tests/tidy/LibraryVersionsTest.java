@@ -7,17 +7,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// A user of `quorate-embedded` gets the versions of libraries that the tests run with.
 class LibraryVersionsTest {
-    /// Maven sets it to the file that `tests/consumer` writes.
-    private static final String LIBRARIES = "quorate.consumerLibraries";
+    private static final Path LIBRARIES =
+            Code.root().resolve("tests/consumer/target/libraries.txt");
 
     @Test
-    @EnabledIfSystemProperty(named = LIBRARIES, matches = ".+")
     void aConsumerResolvesTheTestedVersions() {
-        assertThat(jars(Code.read(Path.of(System.getProperty(LIBRARIES)))))
+        assertThat(jars(Code.read(LIBRARIES)))
                 .as("a library with a managed version must be a direct dependency of a module")
                 .isNotEmpty()
                 .isSubsetOf(jars(System.getProperty("java.class.path")));

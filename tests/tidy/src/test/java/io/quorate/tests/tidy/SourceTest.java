@@ -2,6 +2,7 @@ package io.quorate.tests.tidy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.Scaled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// What every source file keeps to.
+@Scaled
 class SourceTest {
     private static final int LINES_MAX = 1000;
     private static final int FOLDER_FILES_MAX = 28;
@@ -164,6 +166,29 @@ class SourceTest {
                 .contains("sql/engine/src/main/java", "tests/sim/src/test/java")
                 .allMatch(folder ->
                         lint.contains("<root>${project.basedir}/../../" + folder + "</root>"));
+    }
+
+    /// Without a tag the long tier would never run the long form.
+    @Test
+    void testsWithALongFormAreTagged() {
+        Pattern longForm = Pattern.compile("\\b(Tier|Seeds)\\.\\w+\\(|\\bSeedRunner\\(");
+        Pattern tag = Pattern.compile("@(Scaled|LongTier)\\b");
+        assertThat(Code.sources())
+                .filteredOn(file -> file.toString().matches(".*(Test|IT)\\.java"))
+                .filteredOn(file -> longForm.matcher(Code.read(file)).find())
+                .isNotEmpty()
+                .allMatch(
+                        file -> tag.matcher(Code.read(file)).find(),
+                        "has the tag of the long tier");
+    }
+
+    @Test
+    void testsGetTheirTierAndSeedsFromOnePlace() {
+        Pattern property = Pattern.compile("\"quorate\\.(full|seeds?|first)\"");
+        assertThat(Code.sources())
+                .filteredOn(file -> !file.toString().contains("/io/quorate/testing/"))
+                .filteredOn(file -> property.matcher(Code.read(file)).find())
+                .isEmpty();
     }
 
     @Test

@@ -11,22 +11,25 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /// Generated join trees give PostgreSQL's answers under plans of all shapes: the planner is told other table sizes for
 /// each query, and repeats it without one of the rules for joins.
+@Scaled
+@DefaultTier
 class JoinTreesTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int QUERIES =
-            Integer.getInteger("quorate.queries", Boolean.getBoolean("quorate.full") ? 5_000 : 80);
+    private static final long SEED = Seeds.single(1);
+    private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(80, 5_000));
 
     private static final List<PlannerRule> JOIN_RULES =
             List.of(
@@ -45,12 +48,10 @@ class JoinTreesTest {
 
     @Test
     void answersAreThoseOfPostgres() throws IOException, InterruptedException {
-        Optional<PostgresServer> found = PostgresServer.start();
-        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
         LoneNode roomy = new LoneNode();
         LoneNode cramped = LoneNode.fromDisk(ROW_BYTES);
         List<Answer.Source> sources = new ArrayList<>();
-        try (PostgresServer server = found.get();
+        try (PostgresServer server = PostgresServer.start();
                 Answer.Source postgres = server.connect()) {
             for (Answer.Source source :
                     List.of(

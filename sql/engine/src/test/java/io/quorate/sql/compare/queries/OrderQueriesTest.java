@@ -8,6 +8,8 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The operators that use an order: the generator reaches them, their settings switch them off, and they change no answer.
+@Scaled
 class OrderQueriesTest {
     private static final int QUERIES = 150;
 
@@ -58,7 +61,7 @@ class OrderQueriesTest {
     /// With groups and partitions that outgrow the first batch, and with memory for a handful of rows.
     @Test
     void longGroupsAnswerAsWithPlainSorts() {
-        long seed = Long.getLong("quorate.seed", 1);
+        long seed = Seeds.single(1);
         LoneNode node = LoneNode.fromDisk(seed % 2 == 1 ? 4_000 : 1 << 24);
         Set<PlannerRule> plainRules =
                 EnumSet.complementOf(

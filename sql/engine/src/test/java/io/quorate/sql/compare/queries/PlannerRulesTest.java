@@ -10,24 +10,26 @@ import io.quorate.sql.compare.QuorateSource;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /// Generated queries give PostgreSQL's answers with a random planner rule switched off. Each seed has other rows and
 /// partitions. Every third has little memory, and odd ones tell the planner other table sizes for each query.
+@Scaled
+@DefaultTier
 class PlannerRulesTest {
-    private static final boolean FULL = Boolean.getBoolean("quorate.full");
-    private static final long SEED = Long.getLong("quorate.seed", 3);
-    private static final int SEEDS = Integer.getInteger("quorate.seeds", FULL ? 100 : 1);
 
     /// For each seed.
-    private static final int QUERIES = Integer.getInteger("quorate.queries", FULL ? 2_000 : 100);
+    private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(100, 2_000));
 
-    private static final Pattern OUTER_JOIN = Pattern.compile("(LEFT|RIGHT|FULL)( OUTER)? JOIN");
+    private static final Pattern OUTER_JOIN =
+            Pattern.compile("(LEFT|RIGHT|Tier.isLong())( OUTER)? JOIN");
     private static final List<Integer> SIZES = List.of(10, 10, 1_000, 1_000, 20_000, 5_000_000);
     private static final long CRAMPED_ROW_BYTES = 4_000;
 
@@ -35,12 +37,10 @@ class PlannerRulesTest {
 
     @Test
     void answersAreThoseOfPostgres() throws IOException, InterruptedException {
-        Optional<PostgresServer> found = PostgresServer.start();
-        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
         StringBuilder differences = new StringBuilder();
-        try (PostgresServer server = found.get();
+        try (PostgresServer server = PostgresServer.start();
                 Answer.Source postgres = server.connect()) {
-            for (long seed = SEED; seed < SEED + SEEDS; seed++) {
+            for (long seed : Seeds.from(3, 1, 100)) {
                 String ofSeed = compare(seed, postgres);
                 if (!ofSeed.isEmpty()) {
                     System.out.println(ofSeed);
@@ -67,7 +67,7 @@ class PlannerRulesTest {
                         .toList();
         try (RuleRotation rotation =
                 new RuleRotation(node, seed % 2 == 0 ? Statistics.ANALYZED : invented)) {
-            if (SEEDS > 1) {
+            if (Tier.isLong()) {
                 // A rare query has billions of intermediate rows unless its subqueries run in
                 // PostgreSQL's order.
                 rotation.limitTime("5s");

@@ -9,6 +9,9 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -22,10 +25,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Generated queries, each asked in several ways that must give the same rows. This needs no other
 /// database.
+@Scaled
 class QueryFormsTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int QUERIES =
-            Integer.getInteger("quorate.queries", Boolean.getBoolean("quorate.full") ? 250 : 120);
+    private static final long SEED = Seeds.single(1);
+    private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(120, 250));
     private static final int SHOWN_MAX = 20;
 
     /// A handful of rows.

@@ -12,30 +12,31 @@ import io.quorate.sql.compare.QuorateSource;
 import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
+import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.util.Map;
-import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /// Generated queries and expressions, answered by PostgreSQL too. Each query is also planned with one rule
 /// switched off. Even seeds analyze the tables. `-Dquorate.locale=en-US` gives the database an ICU locale.
+@Scaled
+@DefaultTier
 class QueryTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int QUERIES =
-            Integer.getInteger("quorate.queries", Boolean.getBoolean("quorate.full") ? 1000 : 500);
+    private static final long SEED = Seeds.single(1);
+    private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(500, 1000));
 
     /// The number of a query that differed, to begin there.
-    private static final int FIRST = Integer.getInteger("quorate.first", 0);
+    private static final int FIRST = Integer.getInteger("quorate.firstQuery", 0);
 
     private static final int EXPRESSIONS = Integer.getInteger("quorate.expressions", 3 * QUERIES);
 
     @Test
     void answersAreThoseOfPostgres() throws IOException, InterruptedException {
-        Optional<PostgresServer> found = PostgresServer.start();
-        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
         LoneNode node = new LoneNode();
-        try (PostgresServer server = found.get();
+        try (PostgresServer server = PostgresServer.start();
                 Answer.Source postgres = connect(server, node);
                 Answer.Source quorate = new QuorateSource(node.engine())) {
             Comparison expressions = new Comparison(postgres, quorate);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sql.compare.Answer;
 import io.quorate.sql.compare.Chance;
 import io.quorate.sql.compare.QuorateSource;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -13,8 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /// Generated queries keep their answers as views, whatever is renamed, added or set afterwards, and so does
 /// the SQL that `pg_get_viewdef` prints for them.
+@Scaled
 class StoredQueryTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
+    private static final long SEED = Seeds.single(1);
     private static final int QUERIES = Integer.getInteger("quorate.queries", 120);
 
     private record View(String name, Queries.Query query, Answer expected) {}

@@ -6,28 +6,28 @@ import io.quorate.sql.compare.Answer;
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.sql.compare.QuorateSource;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /// Generated regular expressions, wildcard patterns and JSON paths give a live PostgreSQL's answers and errors.
+@Scaled
+@DefaultTier
 class PatternsTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int ROUNDS =
-            Integer.getInteger(
-                    "quorate.queries", Boolean.getBoolean("quorate.full") ? 30_000 : 600);
+    private static final long SEED = Seeds.single(1);
+    private static final int ROUNDS = Integer.getInteger("quorate.queries", Tier.size(600, 30_000));
     private static final int DIFFERENCES_MAX = 20;
 
     private final List<String> differences = new ArrayList<>();
 
     @Test
     void answersAreThoseOfPostgres() throws IOException, InterruptedException {
-        Optional<PostgresServer> found = PostgresServer.start();
-        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
-        try (PostgresServer server = found.get();
+        try (PostgresServer server = PostgresServer.start();
                 Answer.Source postgres = server.connect();
                 Answer.Source quorate = new QuorateSource(new LoneNode().engine())) {
             for (int i = 0; i < ROUNDS && differences.size() < DIFFERENCES_MAX; i++) {

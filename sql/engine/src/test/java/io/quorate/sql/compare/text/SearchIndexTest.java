@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sql.compare.Answer;
 import io.quorate.sql.compare.QuorateSource;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 
 /// An index on `tsvector` changes no answer.
+@Scaled
 class SearchIndexTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int DEPTH = Boolean.getBoolean("quorate.full") ? 2_000 : 50;
-    private static final int ROUNDS =
-            Integer.getInteger("quorate.queries", Boolean.getBoolean("quorate.full") ? 10_000 : 60);
+    private static final long SEED = Seeds.single(1);
+    private static final int DEPTH = Tier.size(50, 2_000);
+    private static final int ROUNDS = Integer.getInteger("quorate.queries", Tier.size(60, 10_000));
 
     @Test
     void indexFindsTheRowsOfAScan() {

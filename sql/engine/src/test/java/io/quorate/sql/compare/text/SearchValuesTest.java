@@ -13,31 +13,32 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TextSearchTypes;
 import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /// Generated vectors and queries have a live PostgreSQL's forms and order, and match, rank and are rewritten alike.
+@Scaled
+@DefaultTier
 class SearchValuesTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int ROUNDS =
-            Integer.getInteger("quorate.queries", Boolean.getBoolean("quorate.full") ? 10_000 : 15);
+    private static final long SEED = Seeds.single(1);
+    private static final int ROUNDS = Integer.getInteger("quorate.queries", Tier.size(15, 10_000));
     private static final int DIFFERENCES_MAX = 12;
 
     private final List<String> differences = new ArrayList<>();
 
     @Test
     void answersAreThoseOfPostgres() throws IOException, InterruptedException {
-        Optional<PostgresServer> found = PostgresServer.start();
-        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
-        try (PostgresServer server = found.get();
+        try (PostgresServer server = PostgresServer.start();
                 Answer.Source postgres = server.connect();
                 Answer.Source quorate = QuorateSource.overNothing()) {
             for (int i = 0; i < ROUNDS && differences.size() < DIFFERENCES_MAX; i++) {

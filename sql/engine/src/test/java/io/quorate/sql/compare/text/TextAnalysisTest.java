@@ -7,6 +7,12 @@ import io.quorate.sql.compare.Chance;
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.sql.compare.QuorateSource;
 import io.quorate.sql.textsearch.Language;
+import io.quorate.testing.DefaultTier;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Prerequisite;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -14,23 +20,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Generated and real texts have a live PostgreSQL's tokens, vectors, queries, ranks and headlines.
+@Scaled
+@DefaultTier
 class TextAnalysisTest {
-    private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int ROUNDS =
-            Integer.getInteger("quorate.queries", Boolean.getBoolean("quorate.full") ? 3_000 : 10);
+    private static final long SEED = Seeds.single(1);
+    private static final int ROUNDS = Integer.getInteger("quorate.queries", Tier.size(10, 3_000));
     private static final int ROWS = 100;
     private static final int DIFFERENCES_MAX = 20;
 
@@ -41,10 +45,9 @@ class TextAnalysisTest {
 
     @BeforeEach
     void connect() throws IOException, InterruptedException {
-        Optional<PostgresServer> server = PostgresServer.start();
-        Assumptions.assumeTrue(server.isPresent(), "PostgreSQL 15 is not installed");
-        opened.add(server.get());
-        postgres = server.get().connect();
+        PostgresServer server = PostgresServer.start();
+        opened.add(server);
+        postgres = server.connect();
         opened.add(postgres);
         quorate = QuorateSource.overNothing();
         opened.add(quorate);
@@ -85,7 +88,7 @@ class TextAnalysisTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void realTextIsIndexedRankedAndQuotedAlike() throws IOException {
         compareManual("en", "english", "package install or \"file system\" -kernel");
         compareManual("de", "german", "Pakete installieren or \"das System\" -Kernel");
@@ -95,10 +98,11 @@ class TextAnalysisTest {
 
     /// Snowball's own vocabularies, and PostgreSQL's stop words. The manual names the languages that differ.
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void vocabulariesHaveTheSameStems() throws IOException {
-        Path vocabularies = Path.of("/usr/share/snowball/data");
-        Assumptions.assumeTrue(Files.exists(vocabularies), "snowball-data is not installed");
+        Answer.Rows shared =
+                (Answer.Rows) postgres.ask("SELECT setting FROM pg_config WHERE name = 'SHAREDIR'");
+        Path vocabularies = Prerequisite.TEXTS.require().resolve("snowball/data");
         for (Language language : Language.values()) {
             if (Set.of(Language.NEPALI, Language.TURKISH, Language.YIDDISH).contains(language)) {
                 continue;
@@ -113,7 +117,7 @@ class TextAnalysisTest {
             for (int i = 0; i < all.size(); i += 1 + all.size() / 40_000) {
                 words.add(all.get(i));
             }
-            Path stopWords = Path.of("/usr/share/postgresql/15/tsearch_data", name + ".stop");
+            Path stopWords = Path.of(shared.rows().getFirst(), "tsearch_data", name + ".stop");
             words.addAll(Files.exists(stopWords) ? Files.readAllLines(stopWords) : List.of());
             compareInBatches("t, ts_lexize('" + name + "_stem', t)", words, 10 * ROWS);
         }
@@ -121,9 +125,10 @@ class TextAnalysisTest {
     }
 
     private void compareManual(String code, String language, String search) throws IOException {
-        Path manual = Path.of("/usr/share/debian-reference/debian-reference." + code + ".txt.gz");
-        Assumptions.assumeTrue(
-                Files.exists(manual), "debian-reference-" + code + " is not installed");
+        Path manual =
+                Prerequisite.TEXTS
+                        .require()
+                        .resolve("debian-reference/debian-reference." + code + ".txt.gz");
         List<String> passages = List.of(read(manual).split("\n\n\n*"));
         assertThat(passages).hasSizeGreaterThan(1_000);
         String vector = "to_tsvector('%s', t)".formatted(language);

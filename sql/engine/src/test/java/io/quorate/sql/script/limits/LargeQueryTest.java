@@ -2,11 +2,11 @@ package io.quorate.sql.script.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.LongTier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// [LargeQueries] in a JVM of 512 MiB.
 class LargeQueryTest {
@@ -14,7 +14,7 @@ class LargeQueryTest {
     private static final String MEBIBYTES = System.getProperty("quorate.mebibytes", "2048");
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void queriesLargerThanTheHeapStayInTheirQuota() throws IOException, InterruptedException {
         Process process =
                 new ProcessBuilder(

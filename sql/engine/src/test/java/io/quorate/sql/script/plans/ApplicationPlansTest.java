@@ -7,6 +7,8 @@ import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
 import io.quorate.sql.type.SqlType;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;
@@ -28,15 +30,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Replays the statements of `bench/application.sh`, and counts every run of the optimizer as a miss.
+@Scaled
 final class ApplicationPlansTest {
     private static final Path SOURCES = Path.of("../../bench/application");
-    private static final boolean IS_FULL = Boolean.getBoolean("quorate.full");
-    private static final int SHRINK = IS_FULL ? 2 : 30;
+    private static final int SHRINK = Tier.size(30, 2);
 
     /// The full form counts from an empty cache.
-    private static final int WARM_UP_PASSES = IS_FULL ? 0 : 20;
+    private static final int WARM_UP_PASSES = Tier.size(20, 0);
 
-    private static final int PASSES = IS_FULL ? 200 : 15;
+    private static final int PASSES = Tier.size(15, 200);
 
     @Test
     void nineteenOfTwentyStatementsUseACachedPlan(@TempDir Path classes) throws Exception {

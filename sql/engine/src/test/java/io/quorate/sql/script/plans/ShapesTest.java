@@ -9,6 +9,9 @@ import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
 import io.quorate.sql.type.SqlType;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -25,8 +28,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Statements of one shape share their plans, and answer as if each were planned for itself.
+@Scaled
 final class ShapesTest {
-    private static final int ROUNDS = Boolean.getBoolean("quorate.full") ? 1000 : 12;
+    private static final int ROUNDS = Tier.size(12, 1000);
     private static final Pattern LIST = Pattern.compile("«([^«»]*)»");
     private static final Pattern VALUE = Pattern.compile("#[a-z]");
 
@@ -122,7 +126,7 @@ final class ShapesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void cachedPlansAnswerAsFreshOnes(boolean hasParameters) {
-        long seed = Long.getLong("quorate.seed", 1);
+        long seed = Seeds.single(1);
         SplittableRandom random = new SplittableRandom(seed);
         try (Session cached = open();
                 Session fresh = open()) {

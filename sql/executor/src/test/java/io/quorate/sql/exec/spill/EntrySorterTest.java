@@ -10,6 +10,8 @@ import io.quorate.sim.SimRandom;
 import io.quorate.sql.exec.load.EntrySorter;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows.IndexEntry;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,10 +20,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The entries of an inverted index come out in key order, however their rows arrive.
+@Scaled
 final class EntrySorterTest {
     private static final int ROWS = 3_000;
 
-    private final SimRandom random = new SimRandom(Long.getLong("quorate.seed", 1));
+    private final SimRandom random = new SimRandom(Seeds.single(1));
     private final SimDisk disk = new SimDisk(random);
     private final TemporaryFiles files = new TemporaryFiles(disk, new Metrics());
     private final NodeMemory memory = new NodeMemory(64 << 20, 64 << 20);

@@ -7,6 +7,8 @@ import io.quorate.common.metrics.Metrics;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sim.SimDisk;
 import io.quorate.sim.SimRandom;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,8 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Scaled
 final class KeySorterTest {
-    private final SimRandom random = new SimRandom(Long.getLong("quorate.seed", 1));
+    private final SimRandom random = new SimRandom(Seeds.single(1));
     private final TemporaryFiles files = new TemporaryFiles(new SimDisk(random), new Metrics());
     private final NodeMemory memory = new NodeMemory(64 << 20, 64 << 20);
 

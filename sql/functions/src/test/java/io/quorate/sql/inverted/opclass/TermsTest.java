@@ -13,6 +13,8 @@ import io.quorate.sql.json.path.JsonPath;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -26,10 +28,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The terms of arrays, `jsonb` and scalars never change, and a search finds every value that satisfies its condition.
+@Scaled
 final class TermsTest {
     private static final JsonPath.Arithmetic ADDITION = (_, left, right) -> left.add(right);
 
-    private final Random random = new Random(Long.getLong("quorate.seed", 1));
+    private final Random random = new Random(Seeds.single(1));
 
     /// Indexes store these bytes.
     @Test

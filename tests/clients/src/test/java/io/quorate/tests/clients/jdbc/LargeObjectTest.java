@@ -3,6 +3,8 @@ package io.quorate.tests.clients.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tests.clients.ClusterExtension;
 import io.quorate.tests.clients.Rows;
 import io.quorate.tests.clients.TestCluster;
@@ -20,10 +22,11 @@ import org.postgresql.largeobject.LargeObject;
 import org.postgresql.largeobject.LargeObjectManager;
 
 @ExtendWith(ClusterExtension.class)
+@Scaled
 class LargeObjectTest {
     @Test
     void randomCallsAgreeWithAnArray(TestCluster cluster) throws SQLException {
-        Random random = new Random(Long.getLong("quorate.seed", 1));
+        Random random = new Random(Seeds.single(1));
         try (Connection connection = cluster.connect()) {
             connection.setAutoCommit(false);
             LargeObjectManager manager = connection.unwrap(PGConnection.class).getLargeObjectAPI();

@@ -3,6 +3,8 @@ package io.quorate.tests.clients.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.clients.ClusterExtension;
 import io.quorate.tests.clients.Rows;
 import io.quorate.tests.clients.TestCluster;
@@ -26,8 +28,9 @@ import org.postgresql.util.PGobject;
 
 /// `xmin` and `ctid` across sessions and nodes.
 @ExtendWith(ClusterExtension.class)
+@Scaled
 class RowVersionsTest {
-    private static final int ROUNDS = Boolean.getBoolean("quorate.full") ? 100 : 5;
+    private static final int ROUNDS = Tier.size(5, 100);
     private final TestCluster cluster;
 
     RowVersionsTest(TestCluster cluster) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.embedded.QuorateCluster;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.clients.Rows;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -16,12 +17,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
 
 /// Users' operators, casts and range types on a cluster, through two gateways.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 class UserTypesTest {

@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.embedded.QuorateCluster;
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.clients.Rows;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.postgresql.PGConnection;
 
 /// `quorate drain` and `quorate status` as clients see them.
@@ -156,7 +156,7 @@ final class DrainTest {
 
     /// The pool checks a connection whenever it hands one out after a millisecond or more.
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aBusyPoolLeavesTheLeaderWithoutAFailure() throws Exception {
         System.setProperty(BYPASS_WINDOW, "0");
         try {
@@ -176,7 +176,7 @@ final class DrainTest {
     /// With HikariCP's default checks, busy connections move when their lifetime ends. A kill follows each drain, so
     /// nothing is handed over at the stop.
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aRollingRestartFailsNoTransaction() throws Exception {
         HikariConfig config = poolStartingAt(1);
         config.setMaxLifetime(30_000);
@@ -202,7 +202,7 @@ final class DrainTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void anIdleConnectionEndsBeforeTheTimeout() throws Exception {
         try (Connection idle = connect(3)) {
             run(1, "ALTER NODE 3 DRAIN CONNECTION TIMEOUT 100000");

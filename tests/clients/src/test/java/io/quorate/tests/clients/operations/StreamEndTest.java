@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.embedded.QuorateCluster;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.clients.Rows;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -12,13 +13,12 @@ import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyDual;
 
 /// A drain or `wal_sender_timeout` ends a replication stream, also one whose consumer does not read.
 @Timeout(120)
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class StreamEndTest {
     @Test
     void aStreamEndsAndFreesItsSlot() throws SQLException {

@@ -3,6 +3,7 @@ package io.quorate.tests.clients.programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.clients.Rows;
 import io.quorate.tools.bank.cluster.JdbcUrls;
 import io.quorate.tools.bank.cluster.NodeProcesses;
@@ -21,11 +22,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Debezium's embedded engine, in a process of its own, follows three nodes that are processes too.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 class DebeziumTest {
     private static final Path PROGRAM =
             Path.of("src/test/resources/programs/debezium").toAbsolutePath();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.QuorateCluster;
 import io.quorate.embedded.junit.QuorateTest;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Prerequisite;
 import io.quorate.tests.clients.Rows;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,23 +14,17 @@ import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Clients that run as processes of their own. The Python ones need Debian's packages, which `.ci/run` names.
+/// Clients that run as processes of their own.
 @QuorateTest
 class ExternalProgramsTest {
     private static final Path PROGRAMS = Path.of("src/test/resources/programs");
-    private static final String PYTHON = System.getProperty("quorate.python", "/usr/bin/python3");
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
-
-    private static final String NODE = System.getProperty("quorate.node", "node");
 
     private final QuorateCluster cluster;
 
@@ -41,15 +37,18 @@ class ExternalProgramsTest {
     @ParameterizedTest
     @ValueSource(strings = {"psycopg", "asyncpg"})
     void pythonDriver(String driver) throws Exception {
-        assumeInstalled(driver);
-        assertThat(AppDatabase.create(cluster, driver).run(PROGRAMS, PYTHON, driver + "_client.py"))
+        assertThat(
+                        AppDatabase.create(cluster, driver)
+                                .run(
+                                        PROGRAMS,
+                                        Prerequisite.PYTHON.require().toString(),
+                                        driver + "_client.py"))
                 .endsWith("passed\n");
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void django() throws Exception {
-        assumeInstalled("django");
         AppDatabase database = AppDatabase.create(cluster, "django");
         copy(PROGRAMS.resolve("django"));
         manage(database, "makemigrations", "shop");
@@ -75,9 +74,8 @@ class ExternalProgramsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void djangoContribPostgres() throws Exception {
-        assumeInstalled("django");
         AppDatabase database = AppDatabase.create(cluster, "library");
         copy(PROGRAMS.resolve("django-postgres"));
         manage(database, "makemigrations", "library");
@@ -85,62 +83,52 @@ class ExternalProgramsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void nodePostgres() throws Exception {
         AppDatabase database = AppDatabase.create(cluster, "node_postgres");
         copy(PROGRAMS.resolve("node"));
-        database.run(work, "npm", "ci", "--ignore-scripts", "--no-audit");
-        assertThat(database.run(work, "node", "client.js")).endsWith("passed\n");
+        installPackages(database);
+        assertThat(database.run(work, node(), "client.js")).endsWith("passed\n");
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void activeRecord() throws Exception {
-        Assumptions.assumeTrue(
-                succeeds("ruby", "-e", "require 'active_record'; require 'pg'"),
-                "ruby-activerecord or ruby-pg is not installed");
+        String ruby = Prerequisite.RUBY.require().toString();
         copy(PROGRAMS.resolve("activerecord"));
-        assertThat(AppDatabase.create(cluster, "rails").run(work, "ruby", "client.rb"))
+        assertThat(AppDatabase.create(cluster, "rails").run(work, ruby, "client.rb"))
                 .endsWith("passed\n");
 
         AppDatabase fixtures = AppDatabase.create(cluster, "rails_fixtures");
         try (Connection admin = cluster.dataSource().getConnection()) {
             Rows.execute(admin, "ALTER ROLE rails_fixtures SUPERUSER");
         }
-        assertThat(fixtures.run(work, "ruby", "fixtures.rb")).endsWith("Ada\nenforced again\n");
+        assertThat(fixtures.run(work, ruby, "fixtures.rb")).endsWith("Ada\nenforced again\n");
     }
 
     @ParameterizedTest
-    @CsvSource({"sequelize, 10", "pg-boss, 22", "graphile-worker, 22"})
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void nodeLibrary(String library, int nodeVersion) throws Exception {
-        Assumptions.assumeTrue(
-                succeeds(
-                        NODE,
-                        "-e",
-                        "process.exit(parseInt(process.versions.node) >= "
-                                + nodeVersion
-                                + " ? 0 : 1)"),
-                "needs Node.js " + nodeVersion);
+    @ValueSource(strings = {"sequelize", "pg-boss", "graphile-worker"})
+    @LongTier
+    void nodeLibrary(String library) throws Exception {
         AppDatabase database =
                 AppDatabase.create(cluster, library.replace('-', '_').replace("pg_", ""));
         copy(PROGRAMS.resolve("node-apps"));
-        database.run(work, "npm", "ci", "--ignore-scripts", "--no-audit");
-        assertThat(database.run(work, NODE, library + ".js")).endsWith("passed\n");
+        installPackages(database);
+        assertThat(database.run(work, node(), library + ".js")).endsWith("passed\n");
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void postGraphile() throws Exception {
         AppDatabase database = AppDatabase.create(cluster, "postgraphile");
         copy(PROGRAMS.resolve("postgraphile"));
-        database.run(work, "npm", "ci", "--ignore-scripts", "--no-audit");
+        installPackages(database);
 
-        assertThat(database.run(work, NODE, "client.js")).endsWith("passed\n");
+        assertThat(database.run(work, node(), "client.js")).endsWith("passed\n");
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void spark() throws Exception {
         AppDatabase database = AppDatabase.create(cluster, "spark");
         copy(PROGRAMS.resolve("spark"));
@@ -171,7 +159,7 @@ class ExternalProgramsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void springBootExample() throws Exception {
         AppDatabase database = AppDatabase.create(cluster, "bank");
         copy(Path.of("../../examples/spring-boot"));
@@ -190,23 +178,20 @@ class ExternalProgramsTest {
 
     private String manage(AppDatabase database, String... arguments)
             throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(PYTHON, "-m", "django"));
+        List<String> command =
+                new ArrayList<>(List.of(Prerequisite.DJANGO.require().toString(), "-m", "django"));
         command.addAll(List.of(arguments));
         command.add("--settings=settings");
         return database.run(work, command.toArray(String[]::new));
     }
 
-    private static boolean succeeds(String... command) throws InterruptedException {
-        try {
-            return new ProcessBuilder(command).start().waitFor() == 0;
-        } catch (IOException notInstalled) {
-            return false;
-        }
+    private void installPackages(AppDatabase database) throws IOException, InterruptedException {
+        String npm = Prerequisite.NODE.require().resolveSibling("npm").toString();
+        database.run(work, node(), npm, "ci", "--ignore-scripts", "--no-audit");
     }
 
-    private static void assumeInstalled(String module) throws InterruptedException {
-        Assumptions.assumeTrue(
-                succeeds(PYTHON, "-c", "import " + module), module + " is not installed");
+    private static String node() {
+        return Prerequisite.NODE.require().toString();
     }
 
     private void copy(Path directory) throws IOException {

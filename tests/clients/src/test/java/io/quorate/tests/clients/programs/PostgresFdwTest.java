@@ -6,16 +6,15 @@ import io.quorate.embedded.QuorateCluster;
 import io.quorate.embedded.junit.QuorateTest;
 import io.quorate.sql.compare.PostgresConnection;
 import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.clients.Rows;
 import java.sql.Connection;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// PostgreSQL reads and writes Quorate's tables through postgres_fdw, and gets the answers of local tables.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 @Timeout(240)
 @QuorateTest
 class PostgresFdwTest {
@@ -48,8 +47,7 @@ class PostgresFdwTest {
 
     @Test
     void foreignTablesAnswerAsLocalOnes(QuorateCluster cluster) throws Exception {
-        PostgresServer server = PostgresServer.start().orElse(null);
-        Assumptions.assumeTrue(server != null, "PostgreSQL is not installed");
+        PostgresServer server = PostgresServer.start();
         try (server;
                 PostgresConnection postgres = server.connect()) {
             AppDatabase app = AppDatabase.create(cluster, "federated");

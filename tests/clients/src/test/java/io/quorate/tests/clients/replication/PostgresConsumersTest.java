@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sql.compare.PostgresConnection;
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.sql.feed.PgOutputReader;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.clients.ClusterExtension;
 import io.quorate.tests.clients.Rows;
 import io.quorate.tests.clients.TestCluster;
@@ -19,11 +20,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Logical replication against a live PostgreSQL: the same messages, and its own consumers.
@@ -43,8 +42,7 @@ class PostgresConsumersTest {
 
     @BeforeEach
     void start() throws Exception {
-        server = PostgresServer.start().orElse(null);
-        Assumptions.assumeTrue(server != null, "PostgreSQL is not installed");
+        server = PostgresServer.start();
         postgres = server.connect();
         try (Connection admin = cluster.connect()) {
             Rows.execute(admin, "CREATE DATABASE " + DATABASE);
@@ -66,7 +64,7 @@ class PostgresConsumersTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void messagesArePostgresMessages() throws Exception {
         String script;
         try (InputStream in = getClass().getResourceAsStream("/replication/changes.sql")) {
@@ -97,7 +95,7 @@ class PostgresConsumersTest {
 
     /// Quorate runs a statement again when a function in it first writes.
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aRetriedStatementGetsTheChangesThatItHadConsumed() throws Exception {
         onBoth(
                 """
@@ -195,7 +193,7 @@ class PostgresConsumersTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void pgRecvlogicalCreatesStreamsAndDropsASlot() throws Exception {
         Rows.execute(quorate, "CREATE TABLE t (v text); CREATE PUBLICATION p FOR TABLE t");
         receive("--create-slot", "--plugin=pgoutput");

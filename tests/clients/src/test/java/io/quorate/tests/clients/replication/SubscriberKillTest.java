@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.sql.compare.PostgresConnection;
 import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.clients.Rows;
 import io.quorate.tools.bank.cluster.JdbcUrls;
 import io.quorate.tools.bank.cluster.NodeProcesses;
@@ -18,14 +19,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A PostgreSQL server subscribes to a bank while its nodes are killed in turn. It always sees the right total, and ends equal.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 class SubscriberKillTest {
     private static final int CYCLES = Integer.getInteger("quorate.cycles", 9);
     private static final int NODES = 3;
@@ -39,8 +38,7 @@ class SubscriberKillTest {
     @Test
     @Timeout(1_200)
     void theSubscriberLosesAndRepeatsNothing(@TempDir Path directory) throws Exception {
-        PostgresServer started = PostgresServer.start().orElse(null);
-        Assumptions.assumeTrue(started != null, "PostgreSQL is not installed");
+        PostgresServer started = PostgresServer.start();
         try (PostgresServer server = started;
                 PostgresConnection postgres = server.connect();
                 NodeProcesses nodes =

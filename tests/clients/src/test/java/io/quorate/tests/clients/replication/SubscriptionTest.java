@@ -2,11 +2,11 @@ package io.quorate.tests.clients.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.embedded.QuorateCluster;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.clients.Rows;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,13 +19,12 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Subscribes to live publishers with the tables and changes of `subscription.sql`.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 @Timeout(240)
 class SubscriptionTest {
     private static final String STATUS = " FROM quorate_internal.subscriptions s";
@@ -33,9 +32,8 @@ class SubscriptionTest {
     @ParameterizedTest
     @ValueSource(ints = {15, 16, 17, 18})
     void followsPostgres(int major, @TempDir Path folder) throws Exception {
-        try (PostgresServer server = PostgresServer.start(major).orElse(null);
+        try (PostgresServer server = PostgresServer.start(major);
                 QuorateCluster cluster = QuorateCluster.start()) {
-            assumeTrue(server != null, "this version of PostgreSQL is installed");
             int port = server.listen();
             follow(port, cluster, server::listen);
             try (Connection source = connect(port);

@@ -2,7 +2,6 @@ package io.quorate.tests.cluster.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.server.backup.BackupJob;
@@ -19,6 +18,9 @@ import io.quorate.server.backup.storage.S3Storage;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.GrowingCluster;
 import io.quorate.tests.cluster.Sql;
@@ -40,11 +42,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Skipped without SeaweedFS.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+/// The long tier uses SeaweedFS. The default tier uses S3Proxy, which every machine can install.
+@Scaled
 final class S3BackupTest {
     private static final String KEY = "5c".repeat(32);
     private static final String FILL =
@@ -55,10 +56,10 @@ final class S3BackupTest {
     private static final String DIGEST = "SELECT sum(hashtext(k || v)) FROM t";
     private static final Map<String, String> CREDENTIALS =
             Map.of(
-                    "AWS_ACCESS_KEY_ID", SeaweedServer.KEY_ID,
-                    "AWS_SECRET_ACCESS_KEY", SeaweedServer.SECRET);
+                    "AWS_ACCESS_KEY_ID", S3Server.KEY_ID,
+                    "AWS_SECRET_ACCESS_KEY", S3Server.SECRET);
 
-    private static SeaweedServer server;
+    private static S3Server server;
 
     @TempDir private Path directory;
     private FaultyProxy proxy;
@@ -66,9 +67,8 @@ final class S3BackupTest {
 
     @BeforeAll
     static void startServer(@TempDir Path data) throws IOException {
-        assumeTrue(SeaweedServer.program().isPresent(), "SeaweedFS is installed");
         System.setProperty("aws.disableEc2Metadata", "true");
-        server = new SeaweedServer(SeaweedServer.program().orElseThrow(), data);
+        server = Tier.isLong() ? S3Server.seaweedFs(data) : S3Server.s3Proxy(data);
     }
 
     @AfterAll
@@ -94,6 +94,7 @@ final class S3BackupTest {
     }
 
     @Test
+    @LongTier
     void brokenTransfersAreRepeatedAndAKilledBackupIsCleanedUp() throws Exception {
         List<Long> digest;
         try (LocalCluster source = start("source")) {
@@ -140,8 +141,7 @@ final class S3BackupTest {
         for (String key : server.keys(prefix + "/")) {
             Path file = copy.resolve(key.substring(prefix.length() + 1));
             Files.createDirectories(file.getParent());
-            server.client()
-                    .getObject(request -> request.bucket(SeaweedServer.BUCKET).key(key), file);
+            server.client().getObject(request -> request.bucket(S3Server.BUCKET).key(key), file);
         }
         assertThat(
                         GrowingCluster.command(
@@ -154,6 +154,7 @@ final class S3BackupTest {
     }
 
     @Test
+    @LongTier
     void listingsAndDeletionsGoOnOverManyPages() throws IOException {
         try (S3Storage storage = storage(2, CREDENTIALS)) {
             List<Folder> expected = new ArrayList<>();
@@ -189,6 +190,7 @@ final class S3BackupTest {
     }
 
     @Test
+    @LongTier
     void anOvertakenBackupFailsAndExpiredOnesAreDeleted() throws Exception {
         try (LocalCluster source = start("source");
                 BackupLocation location =
@@ -210,7 +212,7 @@ final class S3BackupTest {
             restore.check(null);
 
             String lost = server.keys(prefix + "/000003-").getFirst();
-            server.client().deleteObject(request -> request.bucket(SeaweedServer.BUCKET).key(lost));
+            server.client().deleteObject(request -> request.bucket(S3Server.BUCKET).key(lost));
             assertThatThrownBy(() -> restore.check(null))
                     .hasMessageEndingWith(lost + " is missing");
             assertThatThrownBy(() ->
@@ -221,22 +223,20 @@ final class S3BackupTest {
     }
 
     @Test
+    @LongTier
     void refusedCredentialsAreNotRepeated() {
         Map<String, String> wrong =
-                Map.of(
-                        "AWS_ACCESS_KEY_ID",
-                        SeaweedServer.KEY_ID,
-                        "AWS_SECRET_ACCESS_KEY",
-                        "hunter2");
+                Map.of("AWS_ACCESS_KEY_ID", S3Server.KEY_ID, "AWS_SECRET_ACCESS_KEY", "hunter2");
         try (S3Storage storage = storage(2, wrong)) {
             assertThatThrownBy(storage::folders)
                     .hasMessageContainingAll("cannot list s3://backups/" + prefix, "HTTP 403")
-                    .hasMessageNotContainingAny("hunter2", SeaweedServer.KEY_ID)
+                    .hasMessageNotContainingAny("hunter2", S3Server.KEY_ID)
                     .hasNoCause();
         }
     }
 
     @Test
+    @LongTier
     void aNodeBacksUpOnItsScheduleAndLogsNoSecret() throws Exception {
         int port = FreePorts.take(1).getFirst();
         String url = "jdbc:postgresql://127.0.0.1:" + port + "/quorate?user=quorate";
@@ -267,7 +267,7 @@ final class S3BackupTest {
         assertThat(Files.readString(directory.resolve("log")))
                 .contains("is complete", "node stopped")
                 .containsPattern("the nodes ran (\\d+) of \\1 tasks")
-                .doesNotContain(KEY, SeaweedServer.KEY_ID, SeaweedServer.SECRET, "ERROR");
+                .doesNotContain(KEY, S3Server.KEY_ID, S3Server.SECRET, "ERROR");
     }
 
     @Test
@@ -330,13 +330,13 @@ final class S3BackupTest {
 
     private S3Storage storage(int pageKeys, Map<String, String> credentials) {
         return new S3Storage(
-                S3Address.parse(location(), proxy.endpoint(), SeaweedServer.REGION, true),
+                S3Address.parse(location(), proxy.endpoint(), S3Server.REGION, true),
                 S3Credentials.of(credentials),
                 pageKeys);
     }
 
     private String location() {
-        return "s3://" + SeaweedServer.BUCKET + "/" + prefix;
+        return "s3://" + S3Server.BUCKET + "/" + prefix;
     }
 
     private String file(String name) {
@@ -346,7 +346,7 @@ final class S3BackupTest {
     private List<String> arguments(String... words) {
         List<String> arguments = new ArrayList<>(List.of(words));
         arguments.add("--s3-endpoint=" + proxy.endpoint());
-        arguments.add("--s3-region=" + SeaweedServer.REGION);
+        arguments.add("--s3-region=" + S3Server.REGION);
         arguments.add("--s3-credentials-file=" + file("credentials"));
         arguments.add("--backup-key-file=" + file("key"));
         return arguments;

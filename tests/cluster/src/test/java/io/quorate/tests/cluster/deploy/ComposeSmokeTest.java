@@ -3,6 +3,8 @@ package io.quorate.tests.cluster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Prerequisite;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tools.bank.cluster.FreePorts;
@@ -22,17 +24,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Builds the image and runs `docker-compose.yml` with the command in `quorate.compose`, such as `docker compose`. The project
+/// Builds the image and runs `docker-compose.yml` with Docker or Podman. The project
 /// name and the ports are its own, so a cluster that runs from the same file is not touched.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-@EnabledIfSystemProperty(
-        named = "quorate.compose",
-        matches = ".+",
-        disabledReason = "needs a container engine: -Dquorate.compose='docker compose'")
+@LongTier
 final class ComposeSmokeTest {
+    private final String engine = Prerequisite.COMPOSE.require().toString();
     private final String project = "quorate-smoke-" + UUID.randomUUID();
     private List<Integer> ports;
     @TempDir private Path directory;
@@ -105,8 +103,7 @@ final class ComposeSmokeTest {
     }
 
     private String compose(String... arguments) throws IOException, InterruptedException {
-        List<String> command =
-                new ArrayList<>(List.of(System.getProperty("quorate.compose").split(" +")));
+        List<String> command = new ArrayList<>(List.of(engine, "compose"));
         command.addAll(
                 List.of(
                         "-p",

@@ -1,10 +1,11 @@
 package io.quorate.tests.cluster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Prerequisite;
 import io.quorate.tests.cluster.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,6 @@ import picocli.CommandLine;
 
 /// The unit and the manifests agree with the command line and the image. `MonitoringTest` checks routes and metrics.
 final class DeploymentFilesTest {
-    private static final Path SYSTEMD_ANALYZE = Path.of("/usr/bin/systemd-analyze");
     private static final Pattern COMMAND = Pattern.compile("quorate ([a-z][^&\n]*)");
 
     @Test
@@ -79,8 +79,8 @@ final class DeploymentFilesTest {
     }
 
     @Test
+    @LongTier
     void systemdAcceptsTheUnit(@TempDir Path directory) throws IOException {
-        assumeTrue(Files.isExecutable(SYSTEMD_ANALYZE), "systemd is installed");
         Files.copy(
                 Deployment.CHECKOUT.resolve("server/src/dist/bin/quorate"),
                 directory.resolve("quorate"));
@@ -90,7 +90,11 @@ final class DeploymentFilesTest {
                 Files.readString(Deployment.UNIT)
                         .replace("/opt/quorate/bin", directory.toString()));
         // An unknown key is only a warning, which names the unit.
-        assertThat(Subprocess.run(SYSTEMD_ANALYZE.toString(), "verify", unit.toString()))
+        assertThat(
+                        Subprocess.run(
+                                Prerequisite.SYSTEMD.require().toString(),
+                                "verify",
+                                unit.toString()))
                 .doesNotContain("quorate.service");
     }
 

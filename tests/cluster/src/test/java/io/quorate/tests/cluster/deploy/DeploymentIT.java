@@ -3,6 +3,7 @@ package io.quorate.tests.cluster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tests.cluster.Subprocess;
@@ -22,11 +23,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the commands of the unit and the manifests from the tarball, with loopback ports for hosts and directories for volumes.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class DeploymentIT {
     private static final Pattern ADDRESS =
             Pattern.compile("(?:quorate-|db)(\\d)\\.[a-z.-]+:7433|\\b[578]433\\b");

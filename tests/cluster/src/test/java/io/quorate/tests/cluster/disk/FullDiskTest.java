@@ -9,6 +9,7 @@ import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.api.StorageEngine.Health;
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tests.cluster.Workload;
@@ -22,11 +23,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real processes and a real engine on small file systems that run full.
+@LongTier(minutes = 20)
 final class FullDiskTest {
     private static final int NODES = 3;
     private static final int SMALL = 0;
@@ -38,7 +39,6 @@ final class FullDiskTest {
     private Path directory = Path.of("");
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void clusterOutlivesAFullDisk() throws IOException, SQLException, InterruptedException {
         try (TemporaryDisk disk = new TemporaryDisk(directory.resolve("node-1"), DISK_MEBIBYTES);
                 NodeProcesses nodes =
@@ -70,7 +70,6 @@ final class FullDiskTest {
 
     /// Room comes back with garbage collection, so this takes a quarter of an hour.
     @Test
-    @EnabledIfSystemProperty(named = "quorate.fillDisks", matches = "true")
     void clientsFillAllDisksAndDropATable() throws IOException, SQLException {
         try (TemporaryDisk first = new TemporaryDisk(directory.resolve("node-1"), 384);
                 TemporaryDisk second = new TemporaryDisk(directory.resolve("node-2"), 384);

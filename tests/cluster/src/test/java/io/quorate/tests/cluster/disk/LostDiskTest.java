@@ -3,6 +3,9 @@ package io.quorate.tests.cluster.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tools.bank.cluster.NodeProcesses;
@@ -14,18 +17,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A `quorate node` process whose data directory is gone is started again with the same command line.
 /// It is whole when it votes in every group; from then on any other node may fail.
+@Scaled
 final class LostDiskTest {
-    private static final int LOST = Boolean.getBoolean("quorate.full") ? 3 : 1;
+    private static final int LOST = Tier.size(1, 3);
 
     @TempDir private Path directory = Path.of("");
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aNodeThatLostItsDataIsMadeWholeByTheOthers() throws SQLException, IOException {
         try (NodeProcesses nodes =
                 new NodeProcesses(QuorateCommand.class.getName(), 3, directory, null)) {

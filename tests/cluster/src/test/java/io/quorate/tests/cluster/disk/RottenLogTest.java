@@ -3,6 +3,7 @@ package io.quorate.tests.cluster.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tests.cluster.Workload;
@@ -12,13 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Bytes of a node's log change while it is down. It starts all the same, its peers give it again what
 /// was lost, and then the cluster can do without another node.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class RottenLogTest {
     private static final int NODES = 3;
     private static final int ROTTEN = 0;

@@ -1,5 +1,6 @@
 package io.quorate.tests.cluster.disk;
 
+import io.quorate.testing.Prerequisite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -7,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.opentest4j.TestAbortedException;
 
 /// A small disk of its own in memory, which a test can fill.
 final class TemporaryDisk implements AutoCloseable {
@@ -15,13 +15,12 @@ final class TemporaryDisk implements AutoCloseable {
 
     private final Path directory;
 
-    /// Skips the test, loudly, where the machine does not let it mount one.
     TemporaryDisk(Path directory, int mebibytes) throws IOException {
         this.directory = directory;
         Files.createDirectories(directory);
         String refusal =
                 run(
-                        "mount",
+                        Prerequisite.MOUNT.require().toString(),
                         "-t",
                         "tmpfs",
                         "-o",
@@ -29,9 +28,7 @@ final class TemporaryDisk implements AutoCloseable {
                         "tmpfs",
                         directory.toString());
         if (!refusal.isEmpty()) {
-            String reason = "SKIPPED, a disk cannot be mounted (that needs root): " + refusal;
-            System.out.println(reason);
-            throw new TestAbortedException(reason);
+            throw new IOException(refusal);
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.security.CertificateAuthority;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Http;
 import io.quorate.tests.cluster.Sql;
@@ -16,11 +17,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The certificate of a running node expires, and is renewed.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class ExpiredCertificateTest {
     private static final String MAIN = QuorateCommand.class.getName();
     private static final List<String> HOSTS = List.of("127.0.0.1");

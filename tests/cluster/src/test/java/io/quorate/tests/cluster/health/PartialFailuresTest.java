@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.monitor.Health.Level;
 import io.quorate.server.status.ClusterStatus;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Http;
 import io.quorate.tests.cluster.Sql;
@@ -30,7 +31,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @EnabledOnOs(OS.LINUX)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class PartialFailuresTest {
     private static final String MAIN = QuorateCommand.class.getName();
     private static final List<Integer> ALL = List.of(1, 2, 3);

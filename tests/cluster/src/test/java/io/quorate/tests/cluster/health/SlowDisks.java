@@ -1,5 +1,6 @@
 package io.quorate.tests.cluster.health;
 
+import io.quorate.testing.Prerequisite;
 import io.quorate.tests.cluster.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ public final class SlowDisks {
         this.directory = directory.toAbsolutePath();
         library = this.directory.resolve("slow-sync.so");
         Subprocess.run(
-                "cc",
+                Prerequisite.CC.require().toString(),
                 "-shared",
                 "-fPIC",
                 "-o",

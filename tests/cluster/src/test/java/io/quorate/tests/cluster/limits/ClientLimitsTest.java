@@ -3,6 +3,9 @@ package io.quorate.tests.cluster.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
@@ -17,14 +20,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients ask too much of a node process with a 512 MiB heap. Each gets an error that names the limit, another
-/// connection keeps reading and writing, and all memory comes back. `-Pfull` runs the full sizes.
+/// connection keeps reading and writing, and all memory comes back. The long tier runs the full sizes.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Scaled
 final class ClientLimitsTest {
-    private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final int MB = 1_000_000;
     private static final String TEXT = "x".repeat(MB);
 
@@ -70,7 +72,7 @@ final class ClientLimitsTest {
 
     @Test
     void idlePoolKeepsNoLargeResultsOrStatements() throws IOException {
-        int count = FULL ? 200 : 12;
+        int count = Tier.size(12, 200);
         for (int i = 0; i < count; i++) {
             RawClient client = connect();
             String sql = "SELECT repeat('x', 10000000) AS c" + i;
@@ -86,7 +88,7 @@ final class ClientLimitsTest {
     @Test
     void pipelineWaitsForItsReader() throws Exception {
         RawClient client = connect();
-        int count = FULL ? 100 : 8;
+        int count = Tier.size(8, 100);
         String query = "SELECT '" + TEXT.repeat(10) + "'\0";
         FutureTask<Void> writer =
                 new FutureTask<>(() -> {
@@ -110,7 +112,7 @@ final class ClientLimitsTest {
 
     @Test
     void clientsThatDoNotRead() throws IOException {
-        for (int i = 0; i < (FULL ? 100 : 8); i++) {
+        for (int i = 0; i < Tier.size(8, 100); i++) {
             RawClient client = connect();
             client.send('Q', "SELECT repeat('x', 10000000 + i) FROM generate_series(1, 1000) i\0");
             client.flush();
@@ -129,7 +131,7 @@ final class ClientLimitsTest {
         String insert = "INSERT INTO t VALUES (0,'')";
         refused(client.query(insert + ",(1,'abc')".repeat(10 * MB)), "54000", "message size");
         refused(
-                client.extended(insert + ",(1,'abc')".repeat(FULL ? MB : 6 * MB)),
+                client.extended(insert + ",(1,'abc')".repeat(Tier.isLong() ? MB : 6 * MB)),
                 "5",
                 "client memory");
         assertThat(client.query("SELECT 1")).isEqualTo("1");
@@ -173,7 +175,7 @@ final class ClientLimitsTest {
     @Test
     void preparedStatements() throws IOException {
         RawClient client = connect();
-        String sql = "SELECT 7 /*" + (FULL ? "" : TEXT.substring(0, 20_000)) + "*/";
+        String sql = "SELECT 7 /*" + (Tier.isLong() ? "" : TEXT.substring(0, 20_000)) + "*/";
         fill(i -> {
             for (int j = 0; j < 100; j++) {
                 client.parse(i + "_" + j, sql);
@@ -189,7 +191,7 @@ final class ClientLimitsTest {
     @Test
     void plansWithLargeConstantsAreDroppedAndMadeAgain() throws IOException {
         RawClient client = connect();
-        int count = FULL ? 1000 : 60;
+        int count = Tier.size(60, 1000);
         for (int i = 0; i < count; i++) {
             client.parse("s" + i, "SELECT repeat('x', 900000) AS c" + i + " /**/");
             ok(client.sync());
@@ -230,7 +232,7 @@ final class ClientLimitsTest {
         ok(client.query("BEGIN"));
         fill(i ->
                 client.query(
-                        FULL
+                        Tier.isLong()
                                 ? "SAVEPOINT s;".repeat(1000)
                                 : "SET my.s = '" + i + TEXT + "'; SAVEPOINT s"));
         ok(client.query("ROLLBACK"));
@@ -253,7 +255,7 @@ final class ClientLimitsTest {
         stalled.send('Q', notices.formatted(100_000_000) + '\0');
         stalled.flush();
         stalled.awaitAnswer();
-        int count = FULL ? 2_000_000 : 50_000;
+        int count = Tier.size(50_000, 2_000_000);
         assertThat(connect().query(notices.formatted(count))).isEqualTo(Integer.toString(count));
         assertThat(heldBytes()).isLessThan(4 * MB);
     }
@@ -287,11 +289,11 @@ final class ClientLimitsTest {
         ok(client.copy("COPY t FROM STDIN", "0\t" + TEXT.repeat(16) + "\n", 1));
         assertThat(client.query("SELECT v FROM t WHERE id = 0; ROLLBACK"))
                 .isEqualTo("16000000 bytes");
-        refused(client.copy("COPY t FROM STDIN", TEXT, FULL ? 600 : 45), "5", "client memory");
+        refused(client.copy("COPY t FROM STDIN", TEXT, Tier.size(45, 600)), "5", "client memory");
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void parsedValuesAndStatementsOfGrowingSize() throws IOException {
         RawClient client = connect();
         refused(
@@ -310,7 +312,7 @@ final class ClientLimitsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void writesLocksAndDeferredChecks() throws IOException {
         RawClient client = connect();
         ok(client.query("CREATE TABLE keys (k text PRIMARY KEY)"));

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes in a process with few file descriptors, on a data directory that was open to other users.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Scaled
 final class DescriptorLimitTest {
     private static final int DESCRIPTORS = 600;
     private static final int SILENT_SOCKETS = 150;
@@ -108,7 +111,7 @@ final class DescriptorLimitTest {
         holdTemporaryFiles(owner);
         // The log and the engine need new files for this.
         String insert = "INSERT INTO t SELECT repeat('x', 1 << 20) FROM generate_series(1, 12)";
-        int inserts = Boolean.getBoolean("quorate.full") ? 12 : 1;
+        int inserts = Tier.size(1, 12);
         for (int i = 0; i < inserts; i++) {
             assertThat(owner.query(insert)).isEqualTo("ok");
         }

@@ -3,6 +3,7 @@ package io.quorate.tests.cluster.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,14 +16,13 @@ import java.sql.Statement;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 import org.postgresql.largeobject.LargeObject;
 import org.postgresql.largeobject.LargeObjectManager;
 
 /// A transaction of twice the heap, on a node process with 512 MiB.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class LargeTransactionTest {
     private static final int ROWS = 1 << 18;
     private static final int ROW_BYTES = 4 << 10;

@@ -4,6 +4,10 @@ import static io.quorate.tests.cluster.limits.LargeStatements.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import io.quorate.tests.cluster.limits.LargeStatements.Kind;
 import io.quorate.tests.cluster.limits.LargeStatements.Statement;
 import io.quorate.tools.bank.cluster.NodeProcesses;
@@ -19,7 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,12 +34,12 @@ import org.slf4j.LoggerFactory;
 ///
 /// The short form runs a few statements of each group. `-Dquorate.full=true` runs all, with more time and larger tables.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Scaled
 final class LargeValuesTest {
     private static final Logger log = LoggerFactory.getLogger(LargeValuesTest.class);
-    private static final boolean FULL = Boolean.getBoolean("quorate.full");
-    private static final int STATEMENTS_PER_GROUP = FULL ? Integer.MAX_VALUE : 6;
+    private static final int STATEMENTS_PER_GROUP = Tier.isLong() ? Integer.MAX_VALUE : 6;
     private static final int TIMEOUT_MILLIS =
-            Integer.getInteger("quorate.timeout", FULL ? 10_000 : 400);
+            Integer.getInteger("quorate.timeout", Tier.size(400, 10_000));
 
     /// A statement that outlives its timeout by this much ignores the cancel. It allows for a busy machine.
     private static final int CANCEL_MILLIS = 30_000;
@@ -70,11 +73,7 @@ final class LargeValuesTest {
     }
 
     static LongStream seeds() {
-        Long only = Long.getLong("quorate.seed");
-        long first = Long.getLong("quorate.first", 1);
-        return only != null
-                ? LongStream.of(only)
-                : LongStream.range(first, first + Long.getLong("quorate.seeds", 1));
+        return Seeds.from(1, 1, 7).longs();
     }
 
     @ParameterizedTest
@@ -102,7 +101,7 @@ final class LargeValuesTest {
         Kind kind =
                 LargeStatements.KINDS.get(Math.floorMod(seed - 1, LargeStatements.KINDS.size()));
         int rowBytes = new LargeStatements(seed).between(kind.bytesMax() / 4, kind.bytesMax());
-        int tableBytes = LargeStatements.TOO_MANY_BYTES / kind.expansion() / (FULL ? 1 : 10);
+        int tableBytes = LargeStatements.TOO_MANY_BYTES / kind.expansion() / Tier.size(10, 1);
         createWide(kind, rowBytes, tableBytes / rowBytes);
         survive(seed, statements -> statements.overTable("wide"));
     }
@@ -110,7 +109,7 @@ final class LargeValuesTest {
     /// The short form exceeds the bounds of all batches, and the full one the heap.
     @Test
     void wideRowsAreReadAndLockedByKey() throws IOException {
-        int rowBytes = FULL ? 12_000_000 : 500_000;
+        int rowBytes = Tier.size(500_000, 12_000_000);
         createWide(LargeStatements.KINDS.getFirst(), rowBytes, 45);
         String keys = joined(45, String::valueOf, ",");
         String isWhole =
@@ -140,7 +139,7 @@ final class LargeValuesTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void spilledDocumentsAreMergedAFewAtATime() throws IOException {
         String document = "('[' || repeat('1,', 500000) || i || ']')::jsonb";
         expect(

@@ -3,6 +3,7 @@ package io.quorate.tests.cluster.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.GrowingCluster;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -11,11 +12,10 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The log of a node process.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class JsonLogTest {
     @Test
     void theLevelChangesAtOnceAndHidesNoAuditLine(@TempDir Path directory) throws Exception {

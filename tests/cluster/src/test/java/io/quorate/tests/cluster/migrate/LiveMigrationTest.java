@@ -3,6 +3,7 @@ package io.quorate.tests.cluster.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tests.cluster.Subprocess;
@@ -11,11 +12,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// PostgreSQL 18 under pgbench moves into three processes while nodes, the source and the command are killed.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class LiveMigrationTest {
     private static final String HISTORY = "SELECT count(*) FROM pgbench_history";
     private static final String TOTALS =

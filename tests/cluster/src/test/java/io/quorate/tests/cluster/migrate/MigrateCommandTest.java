@@ -10,6 +10,7 @@ import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.migrate.Consent;
 import io.quorate.server.migrate.Migration;
 import io.quorate.server.migrate.Target;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tests.cluster.Subprocess;
@@ -27,13 +28,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the steps report, copy and refuse, with one node as the target.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 final class MigrateCommandTest {
     private static final String DATABASE = "it's \"a\"; shop=?";
     private static final String QUOTED = '"' + DATABASE.replace("\"", "\"\"") + '"';

@@ -11,6 +11,8 @@ import io.quorate.server.migrate.Source;
 import io.quorate.server.migrate.Target;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.cluster.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The steps, repeated after a finished migration, succeed only for what still holds.
+@Scaled
 final class RepeatedMigrationTest {
     private final StringBuilder printed = new StringBuilder();
 
@@ -61,8 +64,7 @@ final class RepeatedMigrationTest {
                             "INSERT INTO t SELECT generate_series(2, 500)",
                             "DELETE FROM t WHERE n > 1; SELECT lo_put(77, 0, 'new')",
                             "SELECT lo_put(77, 0, 'old'), nextval('s')");
-            for (String write :
-                    Boolean.getBoolean("quorate.full") ? writes : writes.subList(0, 1)) {
+            for (String write : Tier.isLong() ? writes : writes.subList(0, 1)) {
                 write(from, write);
                 assertThatThrownBy(() -> shop.finish(false), write)
                         .hasMessageContaining("the source has been written since");

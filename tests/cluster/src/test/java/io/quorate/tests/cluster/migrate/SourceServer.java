@@ -2,6 +2,7 @@ package io.quorate.tests.cluster.migrate;
 
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.migrate.Source;
+import io.quorate.testing.Prerequisite;
 import io.quorate.tests.cluster.Subprocess;
 import io.quorate.tools.ConnectionUrl;
 import io.quorate.tools.bank.cluster.NodeProcesses;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Assumptions;
 
 /// A PostgreSQL on a free loopback port, whose superuser `postgres` needs a password.
 final class SourceServer implements AutoCloseable {
@@ -34,20 +34,13 @@ final class SourceServer implements AutoCloseable {
         this(directory, 18);
     }
 
-    /// @param directory empty, and reachable by the user `postgres`
+    /// @param directory empty, and reachable by the user `nobody`
     SourceServer(Path directory, int major) throws IOException {
-        programs =
-                Path.of(
-                        System.getProperty(
-                                "quorate.postgres" + major,
-                                "/usr/lib/postgresql/" + major + "/bin"));
-        Assumptions.assumeTrue(
-                Files.isExecutable(programs.resolve("initdb")),
-                "PostgreSQL " + major + " is not installed");
+        programs = Prerequisite.postgres(major).require();
         this.directory = directory;
         Files.writeString(directory.resolve("password"), PASSWORD);
         if (IS_ROOT) {
-            Subprocess.run("chown", "-R", "postgres", directory.toString());
+            Subprocess.run("chown", "-R", "nobody", directory.toString());
         }
         control(
                 "initdb",
@@ -135,7 +128,7 @@ final class SourceServer implements AutoCloseable {
     /// PostgreSQL refuses to run as root.
     private void control(String program, String... arguments) throws IOException {
         List<String> command =
-                new ArrayList<>(IS_ROOT ? List.of("runuser", "-u", "postgres", "--") : List.of());
+                new ArrayList<>(IS_ROOT ? List.of("runuser", "-u", "nobody", "--") : List.of());
         command.addAll(List.of(programs.resolve(program).toString(), "-D", "data"));
         command.addAll(List.of(arguments));
         Subprocess.run(0, new ProcessBuilder(command).directory(directory.toFile()));

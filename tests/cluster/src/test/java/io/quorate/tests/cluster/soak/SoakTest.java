@@ -3,6 +3,8 @@ package io.quorate.tests.cluster.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Seeds;
 import io.quorate.tests.cluster.Subprocess;
 import io.quorate.tests.cluster.health.SlowDisks;
 import io.quorate.tools.bank.cluster.NodeProcesses;
@@ -16,20 +18,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /// Three node processes serve the TPC-C-like workload, schema changes, backups and a replication slot for
 /// `-Dquorate.minutes`, while they are killed, paused, slowed and cut off. `-Dquorate.seed` decides the requests and faults, but
 /// not their timing. The logs of the nodes, the journal and the samples stay in `target/soak-*`.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier(minutes = 65)
 @EnabledOnOs(OS.LINUX)
 final class SoakTest {
     static final int NODES = 3;
 
     private static final int MINUTES = Integer.getInteger("quorate.minutes", 60);
-    private static final long SEED = Long.getLong("quorate.seed", 1);
+    private static final long SEED = Seeds.single(1);
 
     /// The highest JIT tier of the node that is not killed. 1 suits a machine with less than a core to spare.
     private static final int SURVIVOR_TIER = Integer.getInteger("quorate.tier", 4);

@@ -1,14 +1,13 @@
 package io.quorate.tests.cluster.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.tests.cluster.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A release that upgrades node by node: the installation that a system property names, or with `-Pfull` one built from
+/// A release that upgrades node by node: the installation that a system property names, or else one built from
 /// the git history.
 enum Release {
     V0_4_0("861d711d", 4, "quorate.release"),
@@ -32,10 +31,6 @@ enum Release {
         return clusterVersion;
     }
 
-    boolean isAskedFor() {
-        return Boolean.getBoolean("quorate.full") || System.getProperty(property) != null;
-    }
-
     String classPath() throws IOException, InterruptedException {
         String given = System.getProperty(property);
         Path lib = (given == null ? build() : Path.of(given)).resolve("lib");
@@ -47,13 +42,14 @@ enum Release {
         Path built = sources().resolve("built");
         if (!Files.exists(built)) {
             Path archive = Files.createDirectories(sources()).resolve("sources.tar");
-            assumeTrue(
-                    run(CHECKOUT, "git", "archive", "--output", archive.toString(), commit),
-                    "the git history lacks "
-                            + commit
-                            + "; fetch it, or give -D"
-                            + property
-                            + "=DIR");
+            assertThat(run(CHECKOUT, "git", "archive", "--output", archive.toString(), commit))
+                    .withFailMessage(
+                            "the git history lacks "
+                                    + commit
+                                    + "; fetch it, or give -D"
+                                    + property
+                                    + "=DIR")
+                    .isTrue();
             Subprocess.run("tar", "-xf", archive.toString(), "-C", sources().toString());
             assertThat(
                             run(

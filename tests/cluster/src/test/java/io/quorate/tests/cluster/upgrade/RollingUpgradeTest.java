@@ -1,10 +1,10 @@
 package io.quorate.tests.cluster.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.version.ClusterFeature;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.GrowingCluster;
 import io.quorate.tests.cluster.Sql;
@@ -22,12 +22,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Upgrades three node processes of an earlier [Release] one by one, as docs/upgrading.md describes. A [Workload]
 /// writes throughout, and each mix of releases serves all of [Traffic]. From 0.3.0 on, a [SlotConsumer] streams throughout too.
-@EnabledIf("isAskedFor")
+@LongTier(minutes = 15)
 final class RollingUpgradeTest {
     private static final List<Integer> NODES = List.of(1, 2, 3);
     private static final String NEW = System.getProperty("java.class.path");
@@ -49,10 +48,6 @@ final class RollingUpgradeTest {
         this.directory = directory;
         cluster = new GrowingCluster(directory, NODES.size());
         urls = NODES.stream().map(cluster::url).toList();
-    }
-
-    static boolean isAskedFor() {
-        return Stream.of(Release.values()).anyMatch(Release::isAskedFor);
     }
 
     @AfterEach
@@ -79,7 +74,6 @@ final class RollingUpgradeTest {
     }
 
     private void upgradeFrom(Release release, boolean holds) throws Exception {
-        assumeTrue(release.isAskedFor());
         String old = release.classPath();
         int from = release.clusterVersion();
         int to = VersionRange.SUPPORTED.newest();

@@ -7,6 +7,7 @@ import io.quorate.common.env.Tasks;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sim.SimRandom;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tso.api.Timestamp;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Scaled
 class BackupSimTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final String FILL =
@@ -34,10 +36,7 @@ class BackupSimTest {
 
     @Test
     void aRestoreToAnyTimeEqualsTheRecordedHistory() {
-        new SeedRunner(
-                        "BackupSimTest#aRestoreToAnyTimeEqualsTheRecordedHistory",
-                        Boolean.getBoolean("quorate.full") ? 100 : 2)
-                .run(seed -> BackupRun.run(seed, directory.resolve("seed-" + seed)));
+        new SeedRunner(2, 100).run(seed -> BackupRun.run(seed, directory.resolve("seed-" + seed)));
     }
 
     @Test

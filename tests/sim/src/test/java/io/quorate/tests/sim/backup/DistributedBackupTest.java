@@ -14,6 +14,7 @@ import io.quorate.server.backup.storage.BackupStorage;
 import io.quorate.server.backup.storage.DirectoryStorage;
 import io.quorate.sim.SimMachine;
 import io.quorate.sql.internal.PartialRestore;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.sim.Cluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,7 +29,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -270,7 +270,7 @@ final class DistributedBackupTest {
 
     /// Needs many renewals of the hold on garbage collection.
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aBackupOfOverAnHourHasTheRowsOfItsStart() {
         BackupCluster cluster = BackupCluster.forHours();
         cluster.bucket = this::location;

@@ -9,6 +9,7 @@ import io.quorate.sim.FaultPlan;
 import io.quorate.sim.Faults;
 import io.quorate.sim.SimRandom;
 import io.quorate.sql.QuorateSql;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SeedRunner;
 import java.time.Duration;
@@ -17,8 +18,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// A flashback that races garbage collection either fails or gets every row, and the rows then stay.
+@Scaled
 class FlashbackSimTest {
-    private static final boolean IS_FULL = Boolean.getBoolean("quorate.full");
     private static final int ROUNDS = 6;
 
     /// A table that is dropped by itself, with its schema or with its database.
@@ -49,9 +50,7 @@ class FlashbackSimTest {
 
     @Test
     void garbageCollectionNeverTakesATableThatCameBack() {
-        new SeedRunner(
-                        "FlashbackSimTest#garbageCollectionNeverTakesATableThatCameBack",
-                        IS_FULL ? 100 : 1)
+        new SeedRunner(1, 100)
                 .run(seed -> {
                     try (BackupCluster cluster = new BackupCluster(seed, 0)) {
                         cluster.client(() -> run(cluster, seed % 2 == 0));

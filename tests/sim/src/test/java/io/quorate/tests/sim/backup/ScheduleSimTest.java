@@ -9,6 +9,7 @@ import io.quorate.server.backup.schedule.BackupSchedule;
 import io.quorate.server.backup.schedule.BackupScheduler;
 import io.quorate.server.backup.storage.Folder;
 import io.quorate.sim.SimMachine;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.sim.Cluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,7 +24,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ScheduleSimTest {
@@ -68,7 +68,7 @@ final class ScheduleSimTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void theScheduleOutlastsAnOutageOfTheStorageAndGoesOnAfterARestore() {
         with(
                 new BackupCluster(1, 0),
@@ -107,7 +107,7 @@ final class ScheduleSimTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void anotherNodeTakesOverFromOneThatDiesOrPausesInABackup() {
         for (int seed = 0; seed < 4; seed++) {
             boolean dies = seed % 2 == 0;

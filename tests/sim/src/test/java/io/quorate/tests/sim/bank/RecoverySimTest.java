@@ -9,6 +9,8 @@ import io.quorate.common.env.NodeId;
 import io.quorate.region.internal.recovery.RegionRecovery.Mode;
 import io.quorate.sim.FaultPlan;
 import io.quorate.sql.api.BackupService.Point;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SeedRunner;
 import java.time.Duration;
@@ -16,29 +18,25 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// `quorate recover` after the loss of a majority.
+@Scaled
 final class RecoverySimTest {
-    private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final FaultPlan QUIET = FaultPlan.quiet(Duration.ofMillis(300));
 
     @Test
     void theSurvivorsGiveBackABankWhoseBooksBalance() {
         List<Mode> modes = new CopyOnWriteArrayList<>();
-        new SeedRunner("RecoverySimTest#theSurvivorsGiveBackABankWhoseBooksBalance", FULL ? 200 : 1)
-                .run(seed -> modes.add(RecoveryRun.run(seed).mode()));
+        new SeedRunner(1, 200).run(seed -> modes.add(RecoveryRun.run(seed).mode()));
         assertThat(2 * Collections.frequency(modes, Mode.CUT))
                 .as("%s", modes)
                 .isGreaterThanOrEqualTo(modes.size());
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void eachAcknowledgedCommitThatReachedTheSurvivorIsKeptOrListed() {
-        new SeedRunner(
-                        "RecoverySimTest#eachAcknowledgedCommitThatReachedTheSurvivorIsKeptOrListed",
-                        30)
+        new SeedRunner(1, 30)
                 .run(seed -> {
                     try (RecoveryRun run = new RecoveryRun(seed)) {
                         run.work(QUIET);
@@ -87,7 +85,7 @@ final class RecoverySimTest {
 
     /// Shows that the cut is needed, and that the judge would notice its absence.
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void keepingTheLatestVersionsTearsTransactionsAndSaysSo() {
         for (long seed = 0; seed < 30; seed++) {
             try (RecoveryRun run = new RecoveryRun(seed)) {
@@ -106,7 +104,7 @@ final class RecoverySimTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aRegionWithoutAReplicaIsListedAndFailsTheCheck() {
         try (RecoveryRun run = new RecoveryRun(0)) {
             run.sql(
@@ -128,7 +126,7 @@ final class RecoverySimTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void withoutTheCatalogNothingIsRecovered() {
         try (RecoveryRun run = new RecoveryRun(0)) {
             run.runFor(Duration.ofSeconds(11));
@@ -140,7 +138,7 @@ final class RecoverySimTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void anInterruptedRecoveryGoesOnOnlyWithTheSameOptions() {
         try (RecoveryRun run = new RecoveryRun(0)) {
             run.work(QUIET);

@@ -3,21 +3,22 @@ package io.quorate.tests.sim.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.feed.ChangeFeedRun.Flaw;
 import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
+@Scaled
 class ChangeFeedSimTest {
     @Test
     void aConsumerGetsEveryTransactionWholeAndInOrderUnderFaults() {
-        int seeds = Boolean.getBoolean("quorate.full") ? 200 : 1;
-        new SeedRunner("ChangeFeedSimTest", seeds).run(seed -> ChangeFeedRun.run(seed, Flaw.NONE));
+        new SeedRunner(1, 200).run(seed -> ChangeFeedRun.run(seed, Flaw.NONE));
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void plantedFaultsAreNoticed() {
         assertNoticed(Flaw.TORN_TRANSACTION, "the total after");
         assertNoticed(Flaw.SKIPPED_TRANSACTIONS, "the total after|the old row of|a row in the way");

@@ -14,6 +14,8 @@ import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import io.quorate.sql.internal.replication.ChangeStream;
 import io.quorate.sql.internal.replication.ReplicationSession;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sim.schema.Gateways;
 import io.quorate.txn.api.Transaction;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Slots beside open transactions, and on a cluster that keeps old versions for a second.
+@Scaled
 class ReplicationSlotsTest {
     private static final String CREATE =
             "SELECT pg_create_logical_replication_slot('s', 'pgoutput')";
@@ -278,7 +281,7 @@ class ReplicationSlotsTest {
                                     assertThatThrownBy(() -> sql.execute(KINDS))
                                             .hasMessageContaining("can no longer get changes"));
                     assertThat(hasKeys("rc")).as("chunks are collected").isFalse();
-                    if (Boolean.getBoolean("quorate.full")) {
+                    if (Tier.isLong()) {
                         sleep(540);
                         assertThat(hasKeys("rh")).as("heads are collected").isFalse();
                     }

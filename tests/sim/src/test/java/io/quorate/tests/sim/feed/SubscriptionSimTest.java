@@ -10,6 +10,8 @@ import io.quorate.sim.FaultPlan;
 import io.quorate.sim.Faults;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.SeedRunner;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /// A database subscribes to another beside running writers, while nodes and connections fail. Its accounts must always balance, and
 /// its tables end equal. The ledger has no key, so it would show a repeated transaction or copy.
+@Scaled
 class SubscriptionSimTest {
     private static final List<String> TABLES =
             List.of("account", "note", "part", "parent", "child", "audit", "ledger");
@@ -32,7 +35,7 @@ class SubscriptionSimTest {
 
     @Test
     void everyTransactionIsAppliedOnceUnderFaults() {
-        new SeedRunner("SubscriptionSimTest", 1, 100)
+        new SeedRunner(1, 100)
                 .run(seed -> {
                     try (SimWorld world = new SimWorld(seed)) {
                         new Run(world).run();
@@ -65,7 +68,7 @@ class SubscriptionSimTest {
                                     FaultKind.PARTITION,
                                     FaultKind.PAUSE,
                                     FaultKind.BAD_NETWORK),
-                            Duration.ofSeconds(Boolean.getBoolean("quorate.full") ? 30 : 8),
+                            Duration.ofSeconds(Tier.size(8, 30)),
                             Duration.ofSeconds(4),
                             Duration.ofSeconds(4));
             Faults faults = new Faults(world, Cluster.NODES, plan);

@@ -2,12 +2,14 @@ package io.quorate.tests.sim.isolation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.slices.SliceChanges;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
+@Scaled
 class IsolationSimTest {
     @Test
     void serializableHasNoCycleAndRepeatableReadHasWriteSkew() {
@@ -16,7 +18,7 @@ class IsolationSimTest {
         LongAdder skewed = new LongAdder();
         LongAdder moved = new LongAdder();
         AtomicReference<SliceChanges> slices = new AtomicReference<>(SliceChanges.NONE);
-        new SeedRunner("IsolationSimTest", Boolean.getBoolean("quorate.full") ? 1_000 : 12)
+        new SeedRunner(12, 1_000)
                 .run(seed -> {
                     IsolationRun.Outcome outcome = IsolationRun.run(seed);
                     runs.increment();

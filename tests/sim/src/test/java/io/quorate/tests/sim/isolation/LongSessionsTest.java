@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.Promise;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Client;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.sim.schema.Scenario;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A transaction's cursors, descriptors and ids outlast splits, leader changes and garbage collection. This cluster keeps old
 /// versions for a second.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 class LongSessionsTest {
     private static final Duration PAUSE = Duration.ofMinutes(5);
     private static final String OUTBOX =

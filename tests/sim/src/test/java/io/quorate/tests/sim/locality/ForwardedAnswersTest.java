@@ -3,6 +3,7 @@ package io.quorate.tests.sim.locality;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.error.QuorateException;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.locality.Shop.Placement;
@@ -14,8 +15,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// Random pipelines give the same rows, tags, errors and sequence values whether or not statements are forwarded.
+@Scaled
 class ForwardedAnswersTest {
-    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 100 : 1;
     private static final int REQUESTS = 150;
 
     private static final List<String> TABLES = List.of("parent", "child", "heap", "late", "audit");
@@ -145,14 +146,12 @@ class ForwardedAnswersTest {
 
     @Test
     void onAnotherNode() {
-        new SeedRunner("ForwardedAnswersTest#onAnotherNode", SEEDS)
-                .run(seed -> compare(seed, Placement.FAR));
+        new SeedRunner(1, 100).run(seed -> compare(seed, Placement.FAR));
     }
 
     @Test
     void onScatteredTables() {
-        new SeedRunner("ForwardedAnswersTest#onScatteredTables", SEEDS)
-                .run(seed -> compare(seed, Placement.SCATTERED));
+        new SeedRunner(1, 100).run(seed -> compare(seed, Placement.SCATTERED));
     }
 
     private static void compare(long seed, Placement placement) {

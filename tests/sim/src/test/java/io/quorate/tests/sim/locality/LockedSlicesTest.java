@@ -2,6 +2,8 @@ package io.quorate.tests.sim.locality;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tests.sim.locks.SimulatedDatabase;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
 import java.time.Duration;
@@ -12,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A transaction stays open while slices split and their leaders move. Rows have 100 KiB, and a trigger locks and writes
 /// another tenant's row.
+@Scaled
 class LockedSlicesTest {
     private static final String SCHEMA =
             """
@@ -29,8 +32,7 @@ class LockedSlicesTest {
     private static final String STATE =
             "SELECT replace(f.body, repeat(md5(f.id::text), 3200), '-'), t.changes, t.body = f.body FROM files f, tenants t WHERE t.id = 4 ORDER BY f.id";
 
-    private final SimulatedDatabase database =
-            new SimulatedDatabase(Long.getLong("quorate.seed", 1));
+    private final SimulatedDatabase database = new SimulatedDatabase(Seeds.single(1));
     private final Session open = database.connect(0);
     private final Session rival = database.connect(1);
     private final Session operator = database.connect(2);

@@ -8,6 +8,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SeedRunner;
@@ -24,8 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /// Clients on all nodes book entries for random tenants while slices split and move, and links fail. Their routes are stale most
 /// of the time. Each booking that succeeded is stored once, and none that failed.
+@Scaled
 class MovingSlicesTest {
-    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 40 : 1;
     private static final int TENANTS = 8;
     private static final int DISTURBANCES = 10;
 
@@ -41,7 +42,7 @@ class MovingSlicesTest {
 
     @Test
     void noBookingIsLostOrRepeated() {
-        new SeedRunner("MovingSlicesTest#noBookingIsLostOrRepeated", SEEDS)
+        new SeedRunner(1, 40)
                 .run(seed -> {
                     try (SimWorld world = new SimWorld(seed)) {
                         new Run(world).run();

@@ -2,6 +2,8 @@ package io.quorate.tests.sim.locality;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.locality.Shop.Placement;
 import java.util.List;
@@ -12,8 +14,9 @@ import org.junit.jupiter.api.Test;
 
 /// Tables with hash-sharded keys and indexes answer random statements as their unsharded twins do, while they are split and
 /// rebuilt.
+@Scaled
 class ShardedTwinsTest {
-    private static final int STEPS = Boolean.getBoolean("quorate.full") ? 400 : 60;
+    private static final int STEPS = Tier.size(60, 400);
 
     /// `$` is the twin's schema, `{with}` perhaps the option, and `{9}` a number below 9.
     private static final String SCHEMA =
@@ -149,7 +152,7 @@ class ShardedTwinsTest {
 
     @Test
     void answersAreEqual() {
-        new SeedRunner("ShardedTwinsTest#answersAreEqual", 1, 20)
+        new SeedRunner(1, 20)
                 .run(seed -> {
                     try (Shop shop = Shop.empty(Placement.FAR)) {
                         new Twins(shop, new SplittableRandom(seed)).run();

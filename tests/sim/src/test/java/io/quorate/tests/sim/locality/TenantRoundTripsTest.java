@@ -2,6 +2,8 @@ package io.quorate.tests.sim.locality;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sim.SqlConversation.Bound;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// In a statement `$1` is the tenant, `$2` a number that is new in each run, and `$3` the position in a batch. Statements that the client
 /// waits for are separated by `;`, and `50 x` repeats one in a pipeline with BEGIN.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Scaled
 class TenantRoundTripsTest {
-    private static final boolean IS_FULL = Boolean.getBoolean("quorate.full");
 
     /// The cheapest of so many rounds over the tenants counts. Others fill caches, or renew a lease.
     private static final int ROUNDS_MAX = 4;
@@ -80,7 +82,7 @@ class TenantRoundTripsTest {
             int budget, int timestamps, int outside, String operation) {
         for (int gateway = 1; gateway <= Tenants.COUNT; gateway++) {
             for (boolean isPrepared : new boolean[] {true, false}) {
-                if (IS_FULL || isPrepared == (gateway % 2 == 0)) {
+                if (Tier.isLong() || isPrepared == (gateway % 2 == 0)) {
                     requireBudget(gateway, operation, isPrepared, budget + timestamps + outside);
                 }
             }
@@ -92,7 +94,7 @@ class TenantRoundTripsTest {
         // The gateway's own tenant, and others whose slices have or lack a replica there.
         List<Integer> tenants =
                 IntStream.range(0, Tenants.COUNT)
-                        .filter(step -> IS_FULL || step == 0 || step == 1 || step == 3)
+                        .filter(step -> Tier.isLong() || step == 0 || step == 1 || step == 3)
                         .mapToObj(step -> (gateway - 1 + step) % Tenants.COUNT + 1)
                         .toList();
         tenants.forEach(tenant -> over.put(tenant, Long.MAX_VALUE));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class InterleavingRecordingTest {
     @Test
     void recordsAnswers() throws IOException, InterruptedException {
-        try (PostgresServer server = PostgresServer.start().orElseThrow()) {
+        try (PostgresServer server = PostgresServer.start()) {
             for (String name : System.getProperty("quorate.record").split(",", -1)) {
                 Path file = Interleaving.FOLDER.resolve(name + ".txt");
                 List<Interleaving> scripts = Interleaving.read(file);

@@ -12,6 +12,7 @@ import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import io.quorate.sql.QuorateSql;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.SeedRunner;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /// Locks exclude under crashes, pauses, partitions and clock faults. Clients number rows by counting them, which only
 /// a lock makes safe, and check that a table stands still under their SHARE lock.
+@Scaled
 class LockSimTest {
     private static final int CLIENTS = 6;
     private static final int SUCCESSES_AFTER_FAULTS = 2;
@@ -39,8 +41,7 @@ class LockSimTest {
 
     @Test
     void noLockIsHeldByTwo() {
-        int seeds = Boolean.getBoolean("quorate.full") ? 200 : 2;
-        new SeedRunner("LockSimTest", seeds)
+        new SeedRunner(2, 200)
                 .run(seed -> {
                     try (SimulatedDatabase database = new SimulatedDatabase(seed)) {
                         new Run(database).run();

@@ -12,6 +12,7 @@ import io.quorate.sim.Faults;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.SeedRunner;
@@ -28,6 +29,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// A query sees every row, also those committed later, whose writer its `pg_current_snapshot()` counts as ended.
+@Scaled
 class OutboxSimTest {
     private static final String CREATE =
             "CREATE TABLE outbox (n int PRIMARY KEY, writer int8 DEFAULT txid_current()); CREATE INDEX ON outbox (writer); ALTER TABLE outbox SPLIT AT (0)";
@@ -63,7 +65,7 @@ class OutboxSimTest {
 
     @Test
     void noRowIsMissedUnderFaults() {
-        new SeedRunner("OutboxSimTest#noRowIsMissedUnderFaults", 1, 200)
+        new SeedRunner(1, 200)
                 .run(seed -> {
                     try (SimulatedDatabase database = new SimulatedDatabase(seed)) {
                         database.connect(0).run(CREATE);
@@ -94,7 +96,7 @@ class OutboxSimTest {
 
     @Test
     void snapshotsAreExactWithoutFaults() {
-        new SeedRunner("OutboxSimTest#snapshotsAreExactWithoutFaults", 1, 50)
+        new SeedRunner(1, 50)
                 .run(seed -> {
                     try (SimulatedDatabase database = new SimulatedDatabase(seed)) {
                         database.connect(0).run(CREATE);
@@ -114,7 +116,7 @@ class OutboxSimTest {
     /// Each seed stops the writer's node at another moment of its commit, beside a reader whose snapshot is older.
     @Test
     void noRowIsMissedWhenANodeFailsDuringItsCommit() {
-        new SeedRunner("OutboxSimTest#noRowIsMissedWhenANodeFailsDuringItsCommit", 3, 300)
+        new SeedRunner(3, 300)
                 .run(seed -> {
                     try (SimulatedDatabase database = new SimulatedDatabase(seed)) {
                         NodeId node = Cluster.NODES.get((int) (seed / 3 % 3));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Shortcut;
 import io.quorate.sim.SimRandom;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.SqlConversation;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Writers on all gateways increment a counter, ask for their ids early, late or never, and log the new value.
+@Scaled
 class TransactionIdsSimTest {
     private static final String CREATE =
             "CREATE TABLE counter (id int PRIMARY KEY, n int); INSERT INTO counter VALUES (1, 0); "
@@ -72,7 +74,7 @@ class TransactionIdsSimTest {
 
     @Test
     void writersAreListedOrderedAndStored() {
-        new SeedRunner("TransactionIdsSimTest#writersAreListedOrderedAndStored", 2, 100)
+        new SeedRunner(2, 100)
                 .run(seed -> {
                     try (SimulatedDatabase database = new SimulatedDatabase(seed)) {
                         Session reader = database.connect((int) (seed % 3));

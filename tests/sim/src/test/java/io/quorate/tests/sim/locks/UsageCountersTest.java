@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.region.RegionStore;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// The counters of the `pg_stat` views cover all nodes, count each statement once, and survive crashes.
+@Scaled
 class UsageCountersTest {
     private static final String TABLE =
             "SELECT seq_scan, idx_scan, n_tup_ins, n_tup_upd, n_tup_del FROM pg_stat_user_tables";
@@ -23,8 +26,7 @@ class UsageCountersTest {
     private static final String OF_DATABASE =
             " FROM pg_stat_database WHERE datname = current_database()";
 
-    private final SimulatedDatabase database =
-            new SimulatedDatabase(Long.getLong("quorate.seed", 1));
+    private final SimulatedDatabase database = new SimulatedDatabase(Seeds.single(1));
     private final List<NodeId> remote = database.others(database.host());
     private final Session a = database.connect(database.host());
     private final Session b = database.connect(remote.getFirst());

@@ -6,6 +6,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sim.mixed.AuditHistory.Change;
 import io.quorate.tests.sim.mixed.AuditHistory.Outcome;
 import java.time.Duration;
@@ -15,8 +16,7 @@ import java.util.List;
 /// Clients of all nodes change a table in every way while nodes fail and leaders move. Row, transition-table and
 /// deferred triggers each keep an audit trail, which must equal the [AuditHistory] of the clients.
 final class AuditRun {
-    private static final Duration LENGTH =
-            Duration.ofSeconds(Boolean.getBoolean("quorate.full") ? 10 : 3);
+    private static final Duration LENGTH = Duration.ofSeconds(Tier.size(3, 10));
     private static final int ITEMS = 40;
     private static final int OWNERS = 8;
 

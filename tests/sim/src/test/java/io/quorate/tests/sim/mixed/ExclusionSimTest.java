@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sim.SeedRunner;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+@Scaled
 class ExclusionSimTest {
-    private static final boolean IS_FULL = Boolean.getBoolean("quorate.full");
     private static final String KEYS_READ = "Keys Read: ";
 
     private static final String CREATE =
@@ -22,7 +24,7 @@ class ExclusionSimTest {
 
     @Test
     void noTwoCommittedRowsConflict() {
-        new SeedRunner("ExclusionSimTest#noTwoCommittedRowsConflict", IS_FULL ? 200 : 1)
+        new SeedRunner(1, 200)
                 .run(seed -> {
                     try (Clients clients = new Clients(seed)) {
                         BookingRun.run(clients);
@@ -108,7 +110,7 @@ class ExclusionSimTest {
                         + "; CREATE TABLE bound (LIKE free, EXCLUDE USING gist (%s))"
                                 .formatted(elements));
         int failed = 0;
-        int steps = IS_FULL ? 1_000 : 30;
+        int steps = Tier.size(30, 1_000);
         for (int step = 0; step < steps; step++) {
             int first = 10 * step;
             String rows =

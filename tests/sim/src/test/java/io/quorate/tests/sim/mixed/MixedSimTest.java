@@ -1,56 +1,56 @@
 package io.quorate.tests.sim.mixed;
 
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.SeedRunner;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Scaled
 class MixedSimTest {
-    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 200 : 1;
 
     @Test
     void longTransactionsKeepWhatTheyWrote() {
-        run("longTransactionsKeepWhatTheyWrote", LongTransactionRun::run);
+        run(LongTransactionRun::run);
     }
 
     @Test
     void serializableHoldsBesideDdl() {
-        run("serializableHoldsBesideDdl", SerializableDdlRun::run);
+        run(SerializableDdlRun::run);
     }
 
     @Test
     void waitingStatementsReadOneState() {
-        run("waitingStatementsReadOneState", WaitingStatementRun::run);
+        run(WaitingStatementRun::run);
     }
 
     @Test
     void nothingChangesUnderALock() {
-        run("nothingChangesUnderALock", GuardedRowsRun::run);
+        run(GuardedRowsRun::run);
     }
 
     @Test
     void forwardedStatementsHappenOnce() {
-        run("forwardedStatementsHappenOnce", ForwardedRun::run);
+        run(ForwardedRun::run);
     }
 
     @Test
     void anAuditTrailEqualsTheHistory() {
-        run("anAuditTrailEqualsTheHistory", Math.ceilDiv(SEEDS, 2), AuditRun::run);
+        run(100, AuditRun::run);
     }
 
     @Test
     void timesNameTheirStateAfterOutages(@TempDir Path directory) {
-        new SeedRunner("MixedSimTest#timesNameTheirStateAfterOutages", SEEDS)
-                .run(seed -> OutageRun.run(seed, directory.resolve("seed-" + seed)));
+        new SeedRunner(1, 200).run(seed -> OutageRun.run(seed, directory.resolve("seed-" + seed)));
     }
 
-    private static void run(String test, Consumer<Clients> workload) {
-        run(test, SEEDS, workload);
+    private static void run(Consumer<Clients> workload) {
+        run(200, workload);
     }
 
-    private static void run(String test, int seeds, Consumer<Clients> workload) {
-        new SeedRunner("MixedSimTest#" + test, seeds)
+    private static void run(int longSeeds, Consumer<Clients> workload) {
+        new SeedRunner(1, longSeeds)
                 .run(seed -> {
                     try (Clients clients = new Clients(seed)) {
                         workload.accept(clients);

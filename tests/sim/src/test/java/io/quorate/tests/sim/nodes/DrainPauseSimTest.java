@@ -7,6 +7,8 @@ import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.SimWorld;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SqlConversation;
@@ -19,13 +21,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Clients of the other nodes hardly notice that the leading node is drained and stopped.
+@Scaled
 class DrainPauseSimTest {
     private static final Duration PAUSE_MAX = Duration.ofMillis(100);
     private static final long RESIGN_NANOS = 5_000_000_000L;
     private static final long THINK_NANOS = 30_000_000L;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("quorate.seeds", 1));
+        return Seeds.from(1, 1, 10).longs();
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tests.sim.schema.Scenario.Connection;
@@ -15,7 +16,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// An upgrade from cluster version 3 that waits for the operator.
 final class HeldUpgradeTest {
@@ -86,7 +86,7 @@ final class HeldUpgradeTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aNodeThatMissesTheRiseDropsItsHold() {
         List.of(1, 2, 3).forEach(this::hold);
         restart(NEW, 1, 2, 3);

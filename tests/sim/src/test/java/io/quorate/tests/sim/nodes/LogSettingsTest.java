@@ -9,6 +9,9 @@ import ch.qos.logback.core.read.ListAppender;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.internal.LogText;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tests.sim.schema.Scenario.Connection;
@@ -21,10 +24,10 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.slf4j.LoggerFactory;
 
 /// The cluster settings for logging, and the audit log of DDL.
+@Scaled
 final class LogSettingsTest {
     private final Scenario scenario = new Scenario();
     private final Logger audit = (Logger) LoggerFactory.getLogger("io.quorate.audit");
@@ -161,7 +164,7 @@ final class LogSettingsTest {
                         "CREATE ROLE r#",
                         "DO 'BEGIN CREATE ROLE r#;END'",
                         "DO 'BEGIN CREATE ROLE r#;PERFORM 1/0;EXCEPTION WHEN OTHERS THEN CREATE ROLE r#x;END'");
-        Random random = new Random(Long.getLong("quorate.seed", 1));
+        Random random = new Random(Seeds.single(1));
         for (int step = 0; step < 150; step++) {
             client.query(steps.get(random.nextInt(steps.size())).replace("#", "" + step));
         }
@@ -179,7 +182,7 @@ final class LogSettingsTest {
 
     /// Cuts the gateway off ever later in a commit, until that leaves the outcome open.
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aCommitOfUnknownOutcomeIsNotLoggedAsRolledBack() {
         String answer = "";
         for (int step = 0; !answer.equals("ERROR 08007"); step++) {

@@ -9,6 +9,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.region.SplitConfig;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.Statements;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// What an operator does to a cluster of five nodes, through SQL and without faults.
 class NodesSimTest extends SqlOnNodes {
@@ -172,7 +172,7 @@ class NodesSimTest extends SqlOnNodes {
 
     /// Prints the figure of `docs/internals/measurements.md`.
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aNewNodeHasItsShareOf300RegionsInFiveMinutes() {
         Cluster.Node first = cluster.node(new NodeId(1));
         for (int i = 1; i < 300; i++) {

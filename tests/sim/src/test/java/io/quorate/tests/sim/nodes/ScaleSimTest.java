@@ -6,6 +6,8 @@ import io.quorate.common.codec.VersionRange;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.FaultPlan;
 import io.quorate.sim.Faults;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.SeedRunner;
@@ -13,11 +15,11 @@ import io.quorate.tests.sim.nodes.LoadedCluster.Limit;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Leaders spread while their node is short of capacity, and only then.
+@Scaled
 class ScaleSimTest {
     /// Any region with a few requests a second is busy enough to split.
     private static final SplitConfig BY_LOAD = new SplitConfig(1 << 30, 3, 1_000_000_000L);
@@ -49,10 +51,9 @@ class ScaleSimTest {
     /// Prints the figures of `docs/internals/measurements.md`.
     @ParameterizedTest
     @EnumSource(names = {"CPU", "STORAGE"})
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void twelveNodesCommitMoreThanThreeTimesWhatThreeDo(Limit limit) {
-        new SeedRunner("ScaleSimTest#twelveNodesCommitMoreThanThreeTimesWhatThreeDo", 3)
-                .run(seed -> growFromThreeToTwelve(seed, limit));
+        new SeedRunner(1, 3).run(seed -> growFromThreeToTwelve(seed, limit));
     }
 
     private static void growFromThreeToTwelve(long seed, Limit limit) {
@@ -133,10 +134,9 @@ class ScaleSimTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void faultsDuringMovesLoseNothingAndLeadersEndTogether() {
-        new SeedRunner("ScaleSimTest#faultsDuringMovesLoseNothingAndLeadersEndTogether", 10)
-                .run(ScaleSimTest::moveThroughFaults);
+        new SeedRunner(1, 10).run(ScaleSimTest::moveThroughFaults);
     }
 
     /// The faults begin as the first leaders spread and the first regions split, and end after the load has gone.

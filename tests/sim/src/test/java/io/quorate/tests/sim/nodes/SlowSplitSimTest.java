@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.SimMachine;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /// A split that is applied after the router has stopped waiting for its first try.
+@Scaled
 class SlowSplitSimTest extends SqlOnNodes {
-    private static final int STEP_MILLIS = Boolean.getBoolean("quorate.full") ? 1 : 3;
+    private static final int STEP_MILLIS = Tier.size(3, 1);
 
     SlowSplitSimTest() {
         super(SplitConfig.STANDARD);

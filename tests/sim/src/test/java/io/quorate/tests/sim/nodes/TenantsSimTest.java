@@ -8,6 +8,8 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.SimRandom;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.Statements;
@@ -18,6 +20,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /// A multi-tenant database, and a hash-sharded table, as their load comes and goes, without placement by hand.
+@Scaled
 class TenantsSimTest extends SqlOnNodes {
     private static final int TENANTS = 12;
     private static final long THINK_NANOS = 40_000_000L;
@@ -36,7 +39,7 @@ class TenantsSimTest extends SqlOnNodes {
 
     @Test
     void oneRegionIsSpreadInWholeTenantsUnderLoadAndComesBack() {
-        if (Boolean.getBoolean("quorate.full")) {
+        if (Tier.isLong()) {
             join(new NodeId(4));
         }
         run(

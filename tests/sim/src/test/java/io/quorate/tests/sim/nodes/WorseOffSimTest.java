@@ -11,22 +11,24 @@ import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.SimWorld;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sim.Cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Leaders leave a node that is worse off than the others. Node 1 leads at first, and node N is in zone N modulo 3.
+@Scaled
 class WorseOffSimTest extends SqlOnNodes {
     private static final NodeId HOME = new NodeId(1);
     private static final NodeId SECOND = new NodeId(2);
     private static final NodeId THIRD = new NodeId(3);
-    private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final String EVENTS = "SELECT message FROM quorate_internal.events";
     private static final Duration IN_TIME = Duration.ofSeconds(15);
 
@@ -49,16 +51,16 @@ class WorseOffSimTest extends SqlOnNodes {
         inject(fault);
         awaitLeader(fault == Fault.BROKEN_LINKS ? THIRD : SECOND);
         assertAllServe();
-        pass(FULL ? 60 : 5);
+        pass(Tier.size(5, 60));
         assertThat(health(SECOND).nodesWith(fault)).contains(HOME);
         repair();
-        pass(FULL ? 60 : 16);
+        pass(Tier.size(16, 60));
         assertThat(terms()).as("each group has moved once").isEqualTo(terms + 4);
         assertThat(health(SECOND).nodesWith(fault)).isEmpty();
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aSlowNodeLeadsIfOnlyItReachesAll() {
         inject(Fault.SLOW_DISK);
         awaitLeader(SECOND);
@@ -69,7 +71,7 @@ class WorseOffSimTest extends SqlOnNodes {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void leadersSettleIfOnlyAnOutpacedNodeReachesAll() {
         world.machine(HOME).diskSpeed(DiskSpeed.syncing(Duration.ofSeconds(2)));
         pass(15);
@@ -81,7 +83,7 @@ class WorseOffSimTest extends SqlOnNodes {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void anOutpacedNodeLosesPinnedLeadersWhileOneOfFiveIsDown() {
         NodeId fifth = new NodeId(5);
         join(new NodeId(4), fifth);
@@ -95,7 +97,7 @@ class WorseOffSimTest extends SqlOnNodes {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void theNodeBesideOneSlowLinkLeads() {
         world.network().delay(HOME, SECOND, Duration.ofMillis(200));
         awaitLeader(THIRD);
@@ -123,7 +125,7 @@ class WorseOffSimTest extends SqlOnNodes {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void pinnedAndPreferredLeadersReturnOnlyOnceTheFaultStopsRecurring() {
         run(1, "ALTER SYSTEM SET leader_zone = 'zone1'", "ALTER TABLE t TRANSFER LEADER TO 1");
         inject(Fault.SLOW_DISK);
@@ -138,7 +140,7 @@ class WorseOffSimTest extends SqlOnNodes {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void aDrainHandsOverToTheNodeThatIsBetterOff() {
         slowDisk(SECOND);
         pass(12);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SeedRunner;
 import java.time.Duration;
@@ -13,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Scaled
 class ProgressSimTest {
     @Test
     void aHealthyMajorityCommitsInTimeAndLosesNothing() {
-        new SeedRunner("ProgressSimTest#aHealthyMajorityCommitsInTimeAndLosesNothing", 2, 200)
-                .run(ProgressRun::run);
+        new SeedRunner(2, 200).run(ProgressRun::run);
     }
 
     /// Its requests still arrive, so it could renew its leases for ever.

@@ -4,16 +4,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.raftstore.FaultSwitches;
 import io.quorate.raftstore.RaftStoreConfig;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.SeedRunner;
 import java.io.IOException;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
+@Scaled
 class RaftSimTest {
     @Test
     void registersAreLinearizableAndDurableUnderFaults() {
-        new SeedRunner("RaftSimTest#registersAreLinearizableAndDurableUnderFaults", 16, 500)
-                .run(seed -> RegisterRun.run(seed, RegisterRun.config()));
+        new SeedRunner(16, 500).run(seed -> RegisterRun.run(seed, RegisterRun.config()));
     }
 
     /// Long runs in which little happens, as in most hours of a cluster: six make one, and
@@ -23,7 +24,7 @@ class RaftSimTest {
         LongAdder nanos = new LongAdder();
         LongAdder acknowledged = new LongAdder();
         LongAdder faults = new LongAdder();
-        new SeedRunner("RaftSimTest#hoursPassWithoutALoss", 6, 24)
+        new SeedRunner(6, 24)
                 .run(seed -> {
                     RegisterRun.Outcome outcome =
                             RegisterRun.run(seed, RegisterRun.config(), RegisterRun.Pace.CALM);
@@ -45,9 +46,7 @@ class RaftSimTest {
     @Test
     void acknowledgingWithoutASyncIsNoticed() {
         RaftStoreConfig faulty = RegisterRun.config().withFaults(new FaultSwitches(true));
-        assertThatThrownBy(() ->
-                        new SeedRunner("RaftSimTest#acknowledgingWithoutASyncIsNoticed", 200)
-                                .run(seed -> RegisterRun.run(seed, faulty)))
+        assertThatThrownBy(() -> new SeedRunner(200).run(seed -> RegisterRun.run(seed, faulty)))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("-Dquorate.seed=");
     }

@@ -2,15 +2,15 @@ package io.quorate.tests.sim.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.LongTier;
 import io.quorate.tests.sim.SeedRunner;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// The workload starts on one leader, and placement alone makes it use the whole cluster.
 ///
 /// `-Dquorate.nodes=6` runs only a cluster of that size, and `-Dquorate.progress=true` prints a line every twenty rounds.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@LongTier
 class TpccScaleSimTest {
     private static final int STEP_ROUNDS = 20;
 
@@ -33,7 +33,7 @@ class TpccScaleSimTest {
 
     @Test
     void twelveNodesCommitAtLeastThreePointThreeTimesWhatThreeDo() {
-        new SeedRunner("TpccScaleSimTest", 10).run(TpccScaleSimTest::compare);
+        new SeedRunner(1, 10).run(TpccScaleSimTest::compare);
     }
 
     private static void compare(long seed) {

@@ -1,7 +1,6 @@
 package io.quorate.tests.sim.schedules;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.tests.sim.locks.PostgresDatabase;
@@ -35,8 +34,7 @@ class OracleTest {
 
     @Test
     void refusesLostUpdatesAndNeedlessErrors() throws IOException, InterruptedException {
-        try (PostgresServer server =
-                PostgresServer.start().orElseGet(() -> abort("PostgreSQL 15 is not installed"))) {
+        try (PostgresServer server = PostgresServer.start()) {
             Runner postgres = new Runner(new PostgresDatabase(server));
             postgres.install(SCHEMA);
             Oracle oracle = new Oracle(postgres);

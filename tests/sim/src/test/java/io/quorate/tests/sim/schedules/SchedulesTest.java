@@ -1,21 +1,24 @@
 package io.quorate.tests.sim.schedules;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tests.sim.locks.PostgresDatabase;
 import io.quorate.tests.sim.slices.SliceChanges;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// Generated schedules of concurrent sessions have an outcome that PostgreSQL can have.
 /// `docs/internals/testing.md` has the options.
+@Scaled
 class SchedulesTest {
     /// Consecutive seeds share a schema and a cluster.
     private static final int SEEDS_PER_SCHEMA = 50;
@@ -32,41 +35,37 @@ class SchedulesTest {
 
     @Test
     void outcomesAreThoseOfPostgres() throws IOException, InterruptedException {
-        Long only = Long.getLong("quorate.seed");
-        long first = only != null ? only : Long.getLong("quorate.first", 0);
-        long count =
-                only != null
-                        ? 1
-                        : Long.getLong(
-                                "quorate.seeds", Boolean.getBoolean("quorate.full") ? 20_000 : 200);
-        try (PostgresServer server =
-                PostgresServer.start().orElseGet(() -> abort("PostgreSQL 15 is not installed"))) {
+        Seeds seeds = Seeds.of(200, 20_000);
+        long first = seeds.draw().orElseThrow();
+        try (PostgresServer server = PostgresServer.start()) {
             Runner postgres = new Runner(new PostgresDatabase(server));
-            for (long seed = first; seed < first + count; ) {
-                long end =
-                        Math.min(first + count, (seed / SEEDS_PER_SCHEMA + 1) * SEEDS_PER_SCHEMA);
-                runOnOneSchema(postgres, seed, end);
-                seed = end;
-                if (seed % SEEDS_PER_PROGRESS_LINE == 0) {
-                    System.out.printf("seeds %d to %d: %s%n", first, seed - 1, counts);
-                }
+            for (OptionalLong next = OptionalLong.of(first); next.isPresent(); ) {
+                next = runOnOneSchema(postgres, next.getAsLong(), seeds);
             }
         }
         int total = counts.values().stream().mapToInt(Integer::intValue).sum();
         assertThat(total).as("schedules run").isPositive();
         System.out.printf("%d schedules, %d with waits: %s%n", total, withWaits, counts);
         assertThat(failedSeeds).as("failed seeds").isEmpty();
-        slices.judge(first == 0 && count >= 4 * SEEDS_PER_SCHEMA ? 1 : SliceChanges.FAULT_RUNS_MIN);
+        slices.judge(first == 0 && total >= 4 * SEEDS_PER_SCHEMA ? 1 : SliceChanges.FAULT_RUNS_MIN);
     }
 
-    private void runOnOneSchema(Runner postgres, long first, long end) {
+    /// Runs `first` and the following seeds of its schema, and returns the next seed.
+    private OptionalLong runOnOneSchema(Runner postgres, long first, Seeds seeds) {
         long schemaSeed = first / SEEDS_PER_SCHEMA;
         Grammar grammar = Features.draw(schemaSeed);
         if (!schemas.matcher(grammar.schema.script()).find()) {
-            return;
+            return seeds.draw();
         }
+        OptionalLong next = OptionalLong.of(first);
         try (Comparison comparison = new Comparison(postgres, grammar.schema, schemaSeed)) {
-            for (long seed = first; seed < end; seed++) {
+            for (;
+                    next.isPresent() && next.getAsLong() / SEEDS_PER_SCHEMA == schemaSeed;
+                    next = seeds.draw()) {
+                long seed = next.getAsLong();
+                if (seed % SEEDS_PER_PROGRESS_LINE == 0) {
+                    System.out.printf("before seed %d: %s%n", seed, counts);
+                }
                 Schedule schedule = comparison.choose(Schedules.candidates(grammar, seed));
                 Comparison.Verdict verdict = comparison.judge(schedule);
                 counts.merge(verdict.passes() ? verdict.reason() : "failed", 1, Integer::sum);
@@ -89,5 +88,6 @@ class SchedulesTest {
             }
             slices = slices.plus(comparison.sliceChanges());
         }
+        return next;
     }
 }

@@ -1,12 +1,13 @@
 package io.quorate.tests.sim.schema;
 
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.SeedRunner;
 import org.junit.jupiter.api.Test;
 
+@Scaled
 class BulkLoadSimTest {
     @Test
     void loadsAreWholeOrAbsentUnderFaults() {
-        int seeds = Boolean.getBoolean("quorate.full") ? 200 : 2;
-        new SeedRunner("BulkLoadSimTest", seeds).run(BulkLoadRun::run);
+        new SeedRunner(2, 200).run(BulkLoadRun::run);
     }
 }

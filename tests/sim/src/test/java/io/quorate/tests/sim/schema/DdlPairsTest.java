@@ -3,12 +3,15 @@ package io.quorate.tests.sim.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.SimRandom;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Two open transactions may each run a DDL statement without waiting only if the statements commute:
 /// both orders succeed and leave the same catalog.
+@Scaled
 class DdlPairsTest {
     private static final int PAIRS_BY_DEFAULT = 60;
 
@@ -116,7 +119,7 @@ class DdlPairsTest {
     private static List<List<String>> pairs(SimRandom random) {
         List<List<String>> pairs = new ArrayList<>();
         int count = STATEMENTS.size();
-        if (Boolean.getBoolean("quorate.full")) {
+        if (Tier.isLong()) {
             for (int i = 0; i < count; i++) {
                 for (int j = i + 1; j < count; j++) {
                     pairs.add(List.of(STATEMENTS.get(i), STATEMENTS.get(j)));

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Promise;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -12,9 +14,10 @@ import org.junit.jupiter.api.Test;
 
 /// ADMIN UPGRADE PARTITIONS loses power later and later, until it ends. Each table is whole in between, in its old form or
 /// its new one.
+@Scaled
 final class PartitionUpgradeTest {
     private static final List<String> TABLES = List.of("early", "late");
-    private static final double GROWTH = Boolean.getBoolean("quorate.full") ? 1.1 : 4;
+    private static final double GROWTH = Tier.isLong() ? 1.1 : 4;
 
     private final Scenario scenario = new Scenario();
     private int rows = 30;

@@ -1,12 +1,13 @@
 package io.quorate.tests.sim.schema;
 
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.SeedRunner;
 import org.junit.jupiter.api.Test;
 
+@Scaled
 class SchemaSimTest {
     @Test
     void rowsSurviveSchemaChangesUnderFaults() {
-        int seeds = Boolean.getBoolean("quorate.full") ? 200 : 3;
-        new SeedRunner("SchemaSimTest", seeds).run(SchemaRun::run);
+        new SeedRunner(3, 200).run(SchemaRun::run);
     }
 }

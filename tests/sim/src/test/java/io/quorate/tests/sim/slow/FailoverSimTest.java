@@ -3,20 +3,21 @@ package io.quorate.tests.sim.slow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.SeedRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// How long the clients of the other nodes pause when the leading node fails. They see no error, and no write is lost or doubled.
+@Scaled
 class FailoverSimTest {
     @Test
     void killedLeaderCostsTwoSeconds() {
         assertPause(
-                "killedLeaderCostsTwoSeconds",
                 Duration.ofSeconds(2),
                 cluster -> {
                     cluster.world.network().resetConnectionsOfDeadProcesses();
@@ -27,16 +28,14 @@ class FailoverSimTest {
     @Test
     void leaderWithAStalledDiskIsReplaced() {
         assertPause(
-                "leaderWithAStalledDiskIsReplaced",
                 Duration.ofSeconds(5),
                 cluster -> cluster.world.machine(cluster.leader()).stallDisk());
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void leaderThatHearsNobodyIsReplaced() {
         assertPause(
-                "leaderThatHearsNobodyIsReplaced",
                 Duration.ofSeconds(5),
                 cluster ->
                         cluster.followers()
@@ -45,10 +44,9 @@ class FailoverSimTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void leaderThatNobodyHearsIsReplaced() {
         assertPause(
-                "leaderThatNobodyHearsIsReplaced",
                 Duration.ofSeconds(5),
                 cluster ->
                         cluster.followers()
@@ -56,8 +54,8 @@ class FailoverSimTest {
                                         cluster.world.network().cut(cluster.leader(), node)));
     }
 
-    private static void assertPause(String test, Duration most, Consumer<TimedCluster> fault) {
-        new SeedRunner("FailoverSimTest#" + test, 1, 50)
+    private static void assertPause(Duration most, Consumer<TimedCluster> fault) {
+        new SeedRunner(1, 50)
                 .run(seed -> {
                     try (TimedCluster cluster = new TimedCluster(seed)) {
                         List<NodeId> survivors = cluster.followers();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SeedRunner;
 import java.time.Duration;
@@ -12,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// When all nodes are slow, the cluster is slow and stays up. The seed selects the length of a sync.
+@Scaled
 class SlowClusterSimTest {
     private static final List<Integer> SYNC_MILLIS = List.of(700, 1_500, 5_000, 15_000);
     private static final Duration PAUSE = Duration.ofMillis(400);
@@ -22,56 +24,49 @@ class SlowClusterSimTest {
 
     @Test
     void slowDisksDelayOnlyWrites() {
-        forSeeds(
-                "slowDisksDelayOnlyWrites",
-                (cluster, sync) -> {
-                    long term = cluster.oracleTerm();
-                    assertServes(
-                            cluster, () -> cluster.slowDisks(Cluster.NODES, sync), sync, FAST_READ);
-                    assertThat(cluster.oracleTerm()).isEqualTo(term);
+        forSeeds((cluster, sync) -> {
+            long term = cluster.oracleTerm();
+            assertServes(cluster, () -> cluster.slowDisks(Cluster.NODES, sync), sync, FAST_READ);
+            assertThat(cluster.oracleTerm()).isEqualTo(term);
 
-                    cluster.slowDisks(Cluster.NODES, Duration.ofMillis(1));
-                    cluster.world.runFor(sync.plusSeconds(7));
-                    assertThat(Slack.nanos(cluster.world.machine(cluster.leader()).env())).isZero();
-                });
+            cluster.slowDisks(Cluster.NODES, Duration.ofMillis(1));
+            cluster.world.runFor(sync.plusSeconds(7));
+            assertThat(Slack.nanos(cluster.world.machine(cluster.leader()).env())).isZero();
+        });
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void slowMajorityDelaysOnlyWrites() {
-        forSeeds(
-                "slowMajorityDelaysOnlyWrites",
-                (cluster, sync) -> {
-                    List<NodeId> slow = new ArrayList<>(Cluster.NODES);
-                    slow.remove((int) (cluster.world.seed() % slow.size()));
-                    assertServes(cluster, () -> cluster.slowDisks(slow, sync), sync, FAST_READ);
-                });
+        forSeeds((cluster, sync) -> {
+            List<NodeId> slow = new ArrayList<>(Cluster.NODES);
+            slow.remove((int) (cluster.world.seed() % slow.size()));
+            assertServes(cluster, () -> cluster.slowDisks(slow, sync), sync, FAST_READ);
+        });
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void slowLinksFailNoStatement() {
-        forSeeds(
-                "slowLinksFailNoStatement",
-                (cluster, _) -> {
-                    Duration eachWay = Duration.ofMillis(cluster.world.seed() % 2 == 0 ? 400 : 200);
-                    Runnable fault =
-                            () -> {
-                                for (int i = 0; i < 3; i++) {
-                                    cluster.world
-                                            .network()
-                                            .delay(
-                                                    Cluster.NODES.get(i),
-                                                    Cluster.NODES.get((i + 1) % 3),
-                                                    eachWay);
-                                }
-                            };
-                    assertServes(cluster, fault, eachWay.multipliedBy(4), eachWay.multipliedBy(40));
-                });
+        forSeeds((cluster, _) -> {
+            Duration eachWay = Duration.ofMillis(cluster.world.seed() % 2 == 0 ? 400 : 200);
+            Runnable fault =
+                    () -> {
+                        for (int i = 0; i < 3; i++) {
+                            cluster.world
+                                    .network()
+                                    .delay(
+                                            Cluster.NODES.get(i),
+                                            Cluster.NODES.get((i + 1) % 3),
+                                            eachWay);
+                        }
+                    };
+            assertServes(cluster, fault, eachWay.multipliedBy(4), eachWay.multipliedBy(40));
+        });
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void timeoutsOfSessionsAreNotStretched() {
         try (TimedCluster cluster = new TimedCluster(1)) {
             String update = "UPDATE t SET n = 1 WHERE id = 1";
@@ -102,33 +97,31 @@ class SlowClusterSimTest {
 
     @Test
     void electionsFinishOnSlowDisks() {
-        forSeeds(
-                "electionsFinishOnSlowDisks",
-                (cluster, sync) -> {
-                    NodeId survivor = cluster.followers().getFirst();
-                    String update = "UPDATE t SET n = n + 1 WHERE id IN (1, 51)";
-                    cluster.slowDisks(Cluster.NODES, sync);
-                    cluster.world.runFor(sync.multipliedBy(6));
-                    cluster.world.machine(cluster.leader()).kill();
-                    cluster.start(survivor, PAUSE, update)
-                            .finishWithin(sync.multipliedBy(20).plusSeconds(2));
+        forSeeds((cluster, sync) -> {
+            NodeId survivor = cluster.followers().getFirst();
+            String update = "UPDATE t SET n = n + 1 WHERE id IN (1, 51)";
+            cluster.slowDisks(Cluster.NODES, sync);
+            cluster.world.runFor(sync.multipliedBy(6));
+            cluster.world.machine(cluster.leader()).kill();
+            cluster.start(survivor, PAUSE, update)
+                    .finishWithin(sync.multipliedBy(20).plusSeconds(2));
 
-                    for (NodeId node : Cluster.NODES) {
-                        if (cluster.world.machine(node).up()) {
-                            cluster.world.machine(node).losePower();
-                        }
-                        cluster.world.machine(node).restart();
-                    }
-                    cluster.awaitOpen();
-                    cluster.start(survivor, PAUSE, update).finishWithin(sync.multipliedBy(40));
-                    assertThat(cluster.sum(survivor)).isEqualTo(4);
-                });
+            for (NodeId node : Cluster.NODES) {
+                if (cluster.world.machine(node).up()) {
+                    cluster.world.machine(node).losePower();
+                }
+                cluster.world.machine(node).restart();
+            }
+            cluster.awaitOpen();
+            cluster.start(survivor, PAUSE, update).finishWithin(sync.multipliedBy(40));
+            assertThat(cluster.sum(survivor)).isEqualTo(4);
+        });
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @LongTier
     void clusterBootstrapsOnSlowDisks() {
-        new SeedRunner("SlowClusterSimTest#clusterBootstrapsOnSlowDisks", 1, 8)
+        new SeedRunner(1, 8)
                 .run(seed -> {
                     try (TimedCluster cluster =
                             new TimedCluster(
@@ -199,8 +192,8 @@ class SlowClusterSimTest {
                 .forEach(client -> client.finishWithin(step.multipliedBy(40)));
     }
 
-    private static void forSeeds(String test, BiConsumer<TimedCluster, Duration> body) {
-        new SeedRunner("SlowClusterSimTest#" + test, 1, 12)
+    private static void forSeeds(BiConsumer<TimedCluster, Duration> body) {
+        new SeedRunner(1, 12)
                 .run(seed -> {
                     try (TimedCluster cluster = new TimedCluster(seed)) {
                         body.accept(cluster, syncOf(seed));

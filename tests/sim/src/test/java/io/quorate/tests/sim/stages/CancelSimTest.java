@@ -1,22 +1,22 @@
 package io.quorate.tests.sim.stages;
 
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.SeedRunner;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
+@Scaled
 class CancelSimTest {
     @Test
     void aTransactionGoesOnAfterACancelledSchemaChange() {
-        new SeedRunner("CancelSimTest#aTransactionGoesOnAfterACancelledSchemaChange", 2, 4)
-                .run(WaitingRun::goOnWithoutTheIndex);
+        new SeedRunner(2, 4).run(WaitingRun::goOnWithoutTheIndex);
     }
 
     @Test
     void aSchemaChangeCanBeCancelledAtEveryStep() {
-        new SeedRunner("CancelSimTest#aSchemaChangeCanBeCancelledAtEveryStep", 4, 10)
-                .run(WaitingRun::cancelAtEveryStep);
+        new SeedRunner(4, 10).run(WaitingRun::cancelAtEveryStep);
     }
 
     @TestFactory
@@ -26,10 +26,7 @@ class CancelSimTest {
                         DynamicTest.dynamicTest(
                                 wait.name(),
                                 () ->
-                                        new SeedRunner(
-                                                        "CancelSimTest#whateverAStatementWaitsForItEndsAtOnce",
-                                                        2,
-                                                        4)
+                                        new SeedRunner(2, 4)
                                                 .run(seed -> WaitingRun.run(seed, wait))));
     }
 }

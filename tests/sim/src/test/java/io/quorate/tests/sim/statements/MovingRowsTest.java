@@ -3,6 +3,9 @@ package io.quorate.tests.sim.statements;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.Promise;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import java.time.Duration;
@@ -13,14 +16,15 @@ import org.junit.jupiter.api.Test;
 
 /// Sessions on three gateways move the same rows between partitions at READ COMMITTED. Chosen cases are in the
 /// interleavings of `moving-rows.txt`.
+@Scaled
 final class MovingRowsTest {
-    private static final int ROUNDS = Boolean.getBoolean("quorate.full") ? 2_000 : 30;
+    private static final int ROUNDS = Tier.size(30, 2_000);
     private static final int ROWS = 2;
     private static final int PARTITIONS = 3;
 
     @Test
     void noUpdateMissesItsRowAndNoReaderSeesOneTwice() {
-        Random random = new Random(Long.getLong("quorate.seed", 1));
+        Random random = new Random(Seeds.single(1));
         try (Scenario scenario = new Scenario()) {
             Connection reader = scenario.connect(1);
             reader.run(

@@ -1,13 +1,15 @@
 package io.quorate.tests.sim.storage;
 
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.SeedRunner;
 import org.junit.jupiter.api.Test;
 
 /// Rows of cluster version 3 move to the newest section. Odd seeds recover from a half-converted store.
+@Scaled
 final class ConversionSimTest {
     @Test
     void noRowChangesWhileStoresConvert() {
-        new SeedRunner("ConversionSimTest", 2, 100)
+        new SeedRunner(2, 100)
                 .run(seed -> {
                     try (ConversionRun run = new ConversionRun(seed)) {
                         run.upgrade();

@@ -8,6 +8,8 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sim.SimWorld;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SqlConversation;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Index builds, loads and dumps that take hours, beside a writer and garbage collection.
+@Scaled
 class LongWorkSimTest {
     private static final String SWEPT = "quorate_region_swept_versions_total";
 
@@ -52,8 +55,7 @@ class LongWorkSimTest {
 
     @Test
     void buildsLoadsAndADumpFinishAfterHours() {
-        Duration time =
-                Boolean.getBoolean("quorate.full") ? Duration.ofHours(10) : Duration.ofMinutes(62);
+        Duration time = Tier.isLong() ? Duration.ofHours(10) : Duration.ofMinutes(62);
         List<Promise<String>> work = new ArrayList<>(startJobs(time));
         work.add(start(3, client -> dump(client, time)));
         work.add(

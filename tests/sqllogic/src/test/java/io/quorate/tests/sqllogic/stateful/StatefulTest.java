@@ -1,9 +1,10 @@
 package io.quorate.tests.sqllogic.stateful;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.sql.compare.PostgresServer;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tests.sqllogic.cluster.Database;
 import io.quorate.tests.sqllogic.cluster.MemoryDatabase;
 import io.quorate.tests.sqllogic.cluster.RestlessCluster;
@@ -19,10 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// A rare seed differs without a bug: if one foreign key cascades to a row that another protects, the order
 /// of the deleted rows decides the outcome.
+@Scaled
 final class StatefulTest {
     private static final int STATEMENTS = 200;
     private static final int SHOWN_MAX = Integer.getInteger("quorate.shown", 3);
-    private static final boolean FULL = Boolean.getBoolean("quorate.full");
 
     @TempDir private Path data = Path.of("");
 
@@ -30,35 +31,32 @@ final class StatefulTest {
     void inMemory() throws IOException, InterruptedException {
         try (PostgresServer postgres = startPostgres();
                 Database memory = new MemoryDatabase()) {
-            run(postgres, memory, FULL ? 60 : 3);
+            run(postgres, memory, Seeds.of(3, 60));
         }
     }
 
     @Test
     void onARestlessCluster() throws IOException, InterruptedException {
         try (PostgresServer postgres = startPostgres();
-                RestlessCluster cluster =
-                        new RestlessCluster(data, Long.getLong("quorate.seed", 1))) {
-            run(postgres, cluster, FULL ? 20 : 1);
+                RestlessCluster cluster = new RestlessCluster(data, Seeds.single(1))) {
+            run(postgres, cluster, Seeds.of(1, 20));
             cluster.assertDisturbed();
         }
     }
 
     private static PostgresServer startPostgres() throws IOException, InterruptedException {
-        Optional<PostgresServer> found = PostgresServer.start();
-        assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
-        return found.get();
+        return PostgresServer.start();
     }
 
-    private static void run(PostgresServer postgres, Database database, int defaultSeeds)
+    private static void run(PostgresServer postgres, Database database, Seeds seeds)
             throws IOException {
-        Long only = Long.getLong("quorate.seed");
-        long first = only != null ? only : Long.getLong("quorate.first", 0);
-        int seeds = only != null ? 1 : Integer.getInteger("quorate.seeds", defaultSeeds);
         List<Long> failed = new ArrayList<>();
         int generated = 0;
         int accepted = 0;
-        for (long seed = first; seed < first + seeds && failed.size() < SHOWN_MAX; seed++) {
+        for (long seed : seeds) {
+            if (failed.size() == SHOWN_MAX) {
+                break;
+            }
             List<String> history;
             Optional<Lockstep.Difference> difference;
             try (Lockstep both = new Lockstep(postgres, database)) {
@@ -77,6 +75,7 @@ final class StatefulTest {
             }
         }
         System.out.printf("%d statements, of which PostgreSQL accepted %d%n", generated, accepted);
+        failed.stream().findFirst().ifPresent(seeds::blame);
         assertThat(failed).as("seeds that differ; their statements are in the output").isEmpty();
         assertThat(accepted)
                 .as("statements that had an effect to compare")

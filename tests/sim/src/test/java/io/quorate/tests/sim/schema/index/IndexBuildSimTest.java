@@ -1,13 +1,13 @@
 package io.quorate.tests.sim.schema.index;
 
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.SeedRunner;
 import org.junit.jupiter.api.Test;
 
+@Scaled
 class IndexBuildSimTest {
     @Test
     void indexesMatchTheirTableUnderWritersAndFaults() {
-        int seeds = Boolean.getBoolean("quorate.full") ? 200 : 1;
-        new SeedRunner("IndexBuildSimTest", seeds)
-                .run(seed -> IndexBuildRun.run(seed, new OrderedWorkload()));
+        new SeedRunner(1, 200).run(seed -> IndexBuildRun.run(seed, new OrderedWorkload()));
     }
 }

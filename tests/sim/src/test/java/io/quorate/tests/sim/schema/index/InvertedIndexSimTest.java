@@ -3,6 +3,7 @@ package io.quorate.tests.sim.schema.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.SimRandom;
+import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.schema.Scenario;
@@ -13,11 +14,11 @@ import org.junit.jupiter.api.Test;
 
 /// Inverted indexes match their table, and searches answer as table scans do, while the indexes are built and dropped
 /// beside writers, splits and faults.
+@Scaled
 class InvertedIndexSimTest {
     @Test
     void indexesAndSearchesMatchTheTableUnderWritersAndFaults() {
-        int seeds = Boolean.getBoolean("quorate.full") ? 200 : 1;
-        new SeedRunner("InvertedIndexSimTest", seeds)
+        new SeedRunner(1, 200)
                 .run(seed -> {
                     Documents documents = new Documents();
                     IndexBuildRun.run(seed, documents);

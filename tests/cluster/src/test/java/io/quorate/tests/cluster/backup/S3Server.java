@@ -1,20 +1,19 @@
 package io.quorate.tests.cluster.backup;
 
+import io.quorate.testing.Prerequisite;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tools.bank.cluster.FreePorts;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
@@ -23,8 +22,8 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/// A SeaweedFS process with one bucket. It listens on loopback only, and sends no telemetry.
-final class SeaweedServer implements AutoCloseable {
+/// The process of an S3 server with one bucket. It listens on loopback only, and sends no telemetry.
+final class S3Server implements AutoCloseable {
     static final String BUCKET = "backups";
     static final String REGION = "us-east-1";
     static final String KEY_ID = "test-key-id-4711";
@@ -41,24 +40,38 @@ final class SeaweedServer implements AutoCloseable {
     private final Process process;
     private final S3Client client;
 
-    /// `-Dquorate.weed`, or else `weed` on the PATH.
-    static Optional<Path> program() {
-        String named = System.getProperty("quorate.weed");
-        return named != null
-                ? Optional.of(Path.of(named))
-                : Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                        .map(directory -> Path.of(directory, "weed"))
-                        .filter(Files::isExecutable)
-                        .findFirst();
+    /// S3Proxy, which keeps its objects in memory and needs only a JVM.
+    static S3Server s3Proxy(Path data) throws IOException {
+        int port = FreePorts.take(1).getFirst();
+        String settings =
+                """
+                s3proxy.endpoint=http://127.0.0.1:%d
+                s3proxy.authorization=aws-v4
+                s3proxy.identity=%s
+                s3proxy.credential=%s
+                jclouds.provider=transient-nio2
+                jclouds.identity=unused
+                jclouds.credential=unused
+                """
+                        .formatted(port, KEY_ID, SECRET);
+        List<String> command =
+                List.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-jar",
+                        Prerequisite.S3PROXY.require().toString(),
+                        "--properties",
+                        Files.writeString(data.resolve("s3proxy.conf"), settings).toString());
+        return new S3Server(command, port, data);
     }
 
-    SeaweedServer(Path program, Path data) throws IOException {
+    static S3Server seaweedFs(Path data) throws IOException {
         Iterator<Integer> ports = FreePorts.take(8).iterator();
-        port = ports.next();
+        int port = ports.next();
         List<String> command =
                 new ArrayList<>(
                         List.of(
-                                program.toString(),
+                                Prerequisite.SEAWEEDFS.require().toString(),
                                 "server",
                                 "-ip=127.0.0.1",
                                 "-ip.bind=127.0.0.1",
@@ -79,7 +92,12 @@ final class SeaweedServer implements AutoCloseable {
             command.add("-" + part + ".port=" + ports.next());
             command.add("-" + part + ".port.grpc=" + ports.next());
         }
-        Path log = data.resolve("weed.log");
+        return new S3Server(command, port, data);
+    }
+
+    private S3Server(List<String> command, int port, Path data) throws IOException {
+        this.port = port;
+        Path log = data.resolve("server.log");
         ProcessBuilder builder = new ProcessBuilder(command).directory(data.toFile());
         builder.environment().clear();
         builder.environment().put("HOME", data.toString());
@@ -87,9 +105,10 @@ final class SeaweedServer implements AutoCloseable {
         client = clientOf(port);
         process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         try {
-            Await.until("SeaweedFS stores an object", () -> !process.isAlive() || storesAnObject());
+            Await.until(
+                    "the S3 server stores an object", () -> !process.isAlive() || storesAnObject());
             if (!process.isAlive()) {
-                throw new AssertionError("SeaweedFS has exited");
+                throw new AssertionError("the S3 server has exited");
             }
         } catch (AssertionError failure) {
             close();
@@ -106,6 +125,7 @@ final class SeaweedServer implements AutoCloseable {
                                 AwsBasicCredentials.create(KEY_ID, SECRET)))
                 .defaultsMode(DefaultsMode.LEGACY)
                 .forcePathStyle(true)
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .httpClientBuilder(
                         UrlConnectionHttpClient.builder()
                                 .proxyConfiguration(

@@ -1,0 +1,91 @@
+package io.quorate.testing;
+
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.OptionalLong;
+import java.util.Properties;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/// The seeds of one run of a randomized test. They are fixed unless a system property changes them.
+///
+/// `quorate.seed` selects one seed, `quorate.first` the first, and `quorate.seeds` their number. The long tier also sets
+/// `quorate.turn`: after that many seconds, a test that has had the seeds of its short form gets no more.
+public final class Seeds implements Iterable<Integer> {
+    /// The system property that holds the seed in use, for the report of a failure.
+    public static final String CURRENT = "quorate.currentSeed";
+
+    private final Properties properties;
+    private final long first;
+    private final long countMin;
+    private final long countMax;
+    private final Duration turn;
+    private final long startNanos = System.nanoTime();
+    private int drawn;
+
+    Seeds(Properties properties, int defaultFirst, int shortCount, int count) {
+        this.properties = properties;
+        boolean isSingle = properties.containsKey("quorate.seed");
+        first = number("quorate.seed", number("quorate.first", defaultFirst));
+        countMax = number("quorate.seeds", isSingle ? 1 : count);
+        countMin = number("quorate.seeds", shortCount);
+        turn = Duration.ofSeconds(number("quorate.turn", Long.MAX_VALUE));
+    }
+
+    /// Consecutive seeds from 0.
+    public static Seeds of(int shortCount, int longCount) {
+        return from(0, shortCount, longCount);
+    }
+
+    public static Seeds from(int first, int shortCount, int longCount) {
+        return new Seeds(
+                System.getProperties(), first, shortCount, Tier.size(shortCount, longCount));
+    }
+
+    /// The seed of a test that uses only one.
+    public static long single(int byDefault) {
+        return from(byDefault, 1, 1).draw().orElseThrow();
+    }
+
+    /// Takes the next seed, if there is one. Several threads may share the seeds.
+    public synchronized OptionalLong draw() {
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+        if (drawn >= countMax || (drawn >= countMin && elapsed.compareTo(turn) >= 0)) {
+            return OptionalLong.empty();
+        }
+        long seed = first + drawn++;
+        blame(seed);
+        return OptionalLong.of(seed);
+    }
+
+    /// Names the seed with which a failure is repeated, where that is not the last one drawn.
+    public void blame(long seed) {
+        properties.setProperty(CURRENT, Long.toString(seed));
+    }
+
+    /// The number of seeds taken so far.
+    public synchronized int drawn() {
+        return drawn;
+    }
+
+    public LongStream longs() {
+        return Stream.generate(this::draw)
+                .takeWhile(OptionalLong::isPresent)
+                .mapToLong(OptionalLong::orElseThrow);
+    }
+
+    public IntStream ints() {
+        return longs().mapToInt(Math::toIntExact);
+    }
+
+    @Override
+    public Iterator<Integer> iterator() {
+        return ints().iterator();
+    }
+
+    private long number(String name, long byDefault) {
+        String text = properties.getProperty(name);
+        return text == null ? byDefault : Long.parseLong(text);
+    }
+}

@@ -1,0 +1,104 @@
+package io.quorate.testing.runner;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The one Maven build of a run. It compiles and packages, and may still be linting while the tests run.
+final class Build {
+    private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
+    private static final int ERROR_LINES_MAX = 60;
+
+    private final Path checkout;
+    private final Path log;
+    private final List<String> modules = new ArrayList<>();
+    private final Process maven;
+
+    Build(Path checkout, Options options, Path log) throws IOException {
+        this.checkout = checkout;
+        this.log = log;
+        for (String module : modulesWithTests(checkout)) {
+            if (options.covers(module) && holdsAny(checkout.resolve(module), options.tests())) {
+                modules.add(module);
+                Files.deleteIfExists(checkout.resolve(module).resolve(TestModule.DESCRIPTION));
+            }
+        }
+        if (modules.isEmpty()) {
+            throw new IllegalArgumentException("no test of this tier matches the arguments");
+        }
+        List<String> command =
+                new ArrayList<>(
+                        List.of("mvn", "-B", "-ntp", "-T1C", "-DskipTests", "-Ptest-runner"));
+        if (options.runsLongForms()) {
+            command.add("-Pfull");
+        }
+        if (!options.isWholeDefaultTier()) {
+            command.addAll(List.of("-Dquick", "-am", "-pl", String.join(",", modules)));
+        }
+        if (!modules.contains("tests/cluster")) {
+            command.add("-Dassembly.skipAssembly");
+        }
+        command.add("verify");
+        maven =
+                new ProcessBuilder(command)
+                        .directory(checkout.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start();
+    }
+
+    static List<String> modulesWithTests(Path checkout) throws IOException {
+        return MODULE.matcher(Files.readString(checkout.resolve("pom.xml")))
+                .results()
+                .map(match -> match.group(1))
+                .distinct()
+                .filter(module -> Files.isDirectory(checkout.resolve(module + "/src/test/java")))
+                .toList();
+    }
+
+    /// Waits until all modules with tests are built. Returns none if the build ends without them.
+    List<TestModule> awaitModules() throws IOException, InterruptedException {
+        List<TestModule> built = new ArrayList<>();
+        for (String module : modules) {
+            Path description = checkout.resolve(module).resolve(TestModule.DESCRIPTION);
+            while (!Files.exists(description)) {
+                if (maven.waitFor(200, TimeUnit.MILLISECONDS) && !Files.exists(description)) {
+                    return List.of();
+                }
+            }
+            built.add(TestModule.read(checkout, module));
+        }
+        return built;
+    }
+
+    /// Waits for the end of the build, and prints its errors if it has failed.
+    boolean awaitSuccess(PrintStream out) throws IOException, InterruptedException {
+        if (maven.waitFor() == 0) {
+            return true;
+        }
+        new String(Files.readAllBytes(log), UTF_8)
+                .lines()
+                .filter(line -> line.contains("[ERROR]") || line.matches(".*WARNING.*\\.java.*"))
+                .limit(ERROR_LINES_MAX)
+                .forEach(out::println);
+        out.println("The build failed; see " + log + ". Repeat it with: mvn -DskipTests verify");
+        return false;
+    }
+
+    private static boolean holdsAny(Path module, List<String> tests) throws IOException {
+        List<String> files =
+                tests.stream().map(test -> test.split("#")[0].replace('.', '/') + ".java").toList();
+        try (Stream<Path> sources = Files.walk(module.resolve("src/test/java"))) {
+            return files.isEmpty()
+                    || sources.anyMatch(each -> files.stream().anyMatch(each::endsWith));
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorate.testing.runner;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// What a suite reported.
+///
+/// @param isFinished false if the run's time ended first
+record Result(Suite suite, List<Event> events, Duration time, boolean isFinished, Path log) {
+    List<Event> all(Event.Kind kind) {
+        return events.stream().filter(event -> event.kind() == kind).toList();
+    }
+
+    boolean hasFailed() {
+        return !all(Event.Kind.FAILED).isEmpty();
+    }
+
+    String status() {
+        if (hasFailed()) {
+            return "failed";
+        }
+        if (!isFinished) {
+            return "unfinished";
+        }
+        return all(Event.Kind.SKIPPED).isEmpty() ? "passed" : "partial";
+    }
+
+    /// The arguments of `tests/run` that repeat a failure.
+    String argumentsToRepeat(Event failure) {
+        List<String> words = new ArrayList<>(suite.properties());
+        String seed = failure.field(1);
+        if (!seed.isEmpty()) {
+            words.removeIf(word -> word.matches("-Dquorate\\.(first|seeds?|turn)=.*"));
+            words.add("-Dquorate.seed=" + seed);
+        }
+        words.addFirst(failure.field(0));
+        return words.stream()
+                .map(word ->
+                        word.matches("[\\w.#=,/:-]+")
+                                ? word
+                                : "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
+    }
+}

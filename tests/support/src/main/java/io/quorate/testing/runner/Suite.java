@@ -1,0 +1,43 @@
+package io.quorate.testing.runner;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// A unit of work: one test class or method, in a JVM with the given system properties.
+///
+/// @param name `CLASS` or `CLASS#METHOD`, with the package
+/// @param knownTime what its annotations say that it needs, or zero
+record Suite(TestModule module, String name, List<String> properties, Duration knownTime) {
+    static final String LONG_FORM = "-Dquorate.full=true";
+
+    Suite withProperties(List<String> more) {
+        return new Suite(
+                module,
+                name,
+                Stream.concat(properties.stream(), more.stream()).toList(),
+                knownTime);
+    }
+
+    boolean sharesJvmWith(Suite other) {
+        return module.name().equals(other.module.name()) && properties.equals(other.properties);
+    }
+
+    /// The part of this class that `CLASS` or `CLASS#METHOD` names. The package may be left out.
+    Optional<Suite> select(String selector) {
+        String type = selector.split("#", 2)[0];
+        return ("." + name).endsWith("." + type)
+                ? Optional.of(
+                        new Suite(
+                                module,
+                                name + selector.substring(type.length()),
+                                properties,
+                                knownTime))
+                : Optional.empty();
+    }
+
+    String title() {
+        return module.name() + " " + name.substring(name.lastIndexOf('.') + 1);
+    }
+}

@@ -1,0 +1,122 @@
+package io.quorate.testing.worker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.testing.Seeds;
+import io.quorate.testing.runner.Event;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.TestSource;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.launcher.TagFilter;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+
+/// Runs the tests that its input names, one `CLASS` or `CLASS#METHOD` on each line, and prints their results as events.
+public final class Execution implements TestExecutionListener {
+    /// Keeps an event short enough for one atomic write to a pipe.
+    private static final int MESSAGE_CHARS_MAX = 600;
+
+    private final PrintStream out = System.out;
+    private final String className;
+
+    private Execution(String className) {
+        this.className = className;
+    }
+
+    /// @param arguments the tag expression
+    public static void main(String[] arguments) throws IOException {
+        BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+        System.setIn(InputStream.nullInputStream());
+        // Threads that a test has left behind must not keep a broken JVM alive.
+        Thread.currentThread()
+                .setUncaughtExceptionHandler((_, error) -> {
+                    error.printStackTrace(System.err);
+                    Runtime.getRuntime().halt(1);
+                });
+        for (String line = requests.readLine(); line != null; line = requests.readLine()) {
+            String[] parts = line.split("#", 2);
+            new Execution(parts[0]).run(arguments[0], parts.length > 1 ? parts[1] : "");
+        }
+        System.exit(0);
+    }
+
+    private void run(String tags, String method) {
+        System.clearProperty(Seeds.CURRENT);
+        Duration before = cpuTime();
+        PostDiscoveryFilter named =
+                test ->
+                        FilterResult.includedIf(
+                                method.isEmpty() || method.equals(methodOf(test.getSource())));
+        LauncherFactory.create()
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(DiscoverySelectors.selectClass(className))
+                                .filters(TagFilter.includeTags(tags), named)
+                                .build(),
+                        this);
+        report(Event.Kind.DONE, Long.toString(cpuTime().minus(before).toMillis()));
+    }
+
+    @Override
+    public void executionSkipped(TestIdentifier test, String reason) {
+        report(Event.Kind.SKIPPED, nameOf(test), shortened(reason));
+    }
+
+    @Override
+    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        switch (result.getStatus()) {
+            case SUCCESSFUL -> {
+                if (test.isTest()) {
+                    report(Event.Kind.PASSED);
+                }
+            }
+            case ABORTED ->
+                    executionSkipped(
+                            test, result.getThrowable().map(Throwable::getMessage).orElse(""));
+            case FAILED -> {
+                String cause = result.getThrowable().map(Throwable::toString).orElse("");
+                report(
+                        Event.Kind.FAILED,
+                        nameOf(test),
+                        System.getProperty(Seeds.CURRENT, ""),
+                        shortened(test.getDisplayName() + ": " + cause));
+                out.println("FAILED " + nameOf(test) + " " + test.getDisplayName());
+                result.getThrowable().ifPresent(error -> error.printStackTrace(out));
+            }
+        }
+    }
+
+    private String nameOf(TestIdentifier test) {
+        String method = methodOf(test.getSource());
+        return method.isEmpty() ? className : className + "#" + method;
+    }
+
+    private void report(Event.Kind kind, String... fields) {
+        out.print(Event.of(kind, fields).line() + "\n");
+        out.flush();
+    }
+
+    private static String methodOf(Optional<TestSource> source) {
+        return source.orElse(null) instanceof MethodSource method ? method.getMethodName() : "";
+    }
+
+    private static String shortened(String text) {
+        return text.substring(0, Math.min(text.length(), MESSAGE_CHARS_MAX));
+    }
+
+    private static Duration cpuTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+    }
+}

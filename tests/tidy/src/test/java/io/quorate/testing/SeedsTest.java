@@ -1,0 +1,41 @@
+package io.quorate.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+
+class SeedsTest {
+    @Test
+    void propertiesChooseTheSeeds() {
+        assertThat(seeds(Map.of())).containsExactly(1, 2, 3, 4, 5, 6);
+        assertThat(seeds(Map.of("quorate.seed", "70"))).containsExactly(70);
+        assertThat(seeds(Map.of("quorate.first", "70", "quorate.seeds", "2")))
+                .containsExactly(70, 71);
+    }
+
+    @Test
+    void theEndOfATurnLeavesTheShortFormOrTheRequestedNumber() {
+        assertThat(seeds(Map.of("quorate.turn", "0"))).containsExactly(1, 2);
+        assertThat(seeds(Map.of("quorate.turn", "0", "quorate.seeds", "3")))
+                .containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void aLoopPublishesTheSeedThatItRuns() {
+        Properties properties = new Properties();
+        Seeds seeds = new Seeds(properties, 1, 3, 3);
+        for (int seed : seeds) {
+            assertThat(properties).containsEntry(Seeds.CURRENT, "" + seed);
+        }
+        assertThat(seeds.drawn()).isEqualTo(3);
+    }
+
+    private static List<Integer> seeds(Map<String, String> given) {
+        Properties properties = new Properties();
+        properties.putAll(given);
+        return new Seeds(properties, 1, 2, 6).ints().boxed().toList();
+    }
+}

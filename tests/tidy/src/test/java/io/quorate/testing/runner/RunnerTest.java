@@ -1,0 +1,166 @@
+package io.quorate.testing.runner;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.quorate.testing.DefaultTier;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Seeds;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class RunnerTest {
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final TestModule MODULE =
+            new TestModule(
+                    "samples",
+                    Path.of("."),
+                    List.of("-XX:TieredStopAtLevel=1", "-Dsamples=on"),
+                    "",
+                    System.getProperty("java.class.path"));
+
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    private final PrintStream out = new PrintStream(printed, true, UTF_8);
+    private final Report report = new Report(out);
+
+    @TempDir private Path directory;
+
+    @EnabledIfSystemProperty(named = "samples", matches = "on")
+    static class Sample {
+        static IntStream seeds() {
+            return Seeds.of(3, 3).ints();
+        }
+
+        @DefaultTier
+        @ParameterizedTest
+        @MethodSource("seeds")
+        void failsOnce(int seed) {
+            System.out.print("output without a line end");
+            assertThat(seed).isNotEqualTo(1);
+        }
+
+        @Test
+        void skips() {
+            Assumptions.abort("for a reason");
+        }
+
+        @Test
+        @LongTier
+        void exits() {
+            System.exit(0);
+        }
+    }
+
+    @Test
+    void theSummaryHasCountsReasonsAndTheFailedSeed() throws Exception {
+        assertThat(run(List.of(), DAY, ""))
+                .contains(
+                        "#skips: for a reason", "#failsOnce' -Dquorate.seed=1\n", "Slowest classes")
+                .endsWith("2 passed, 1 failed, 1 skipped\n");
+        assertThat(report.hasFailures()).isTrue();
+    }
+
+    @Test
+    void theQuickTierLeavesOutTaggedTests() throws Exception {
+        assertThat(run(List.of("quick"), DAY, "")).endsWith("0 passed, 0 failed, 1 skipped\n");
+        assertThat(report.hasFailures()).isFalse();
+    }
+
+    @Test
+    void anExitOrAnUnknownNameFailsAndTheRunGoesOn() throws Exception {
+        assertThat(run(List.of(Suite.LONG_FORM), DAY, "#exits", "#skips", "#misspelled"))
+                .contains("its JVM exited with status 0", "no test of this tier has that name")
+                .endsWith("0 passed, 2 failed, 1 skipped\n");
+    }
+
+    @Test
+    void aSuiteFailsAtItsTimeLimit() throws Exception {
+        assertThat(run(List.of(), Duration.ZERO, "#skips")).contains("no end after", "1 failed");
+    }
+
+    @Test
+    void wrongArgumentsAreRefused() {
+        for (String line : List.of("long", "long soon", "quik", "sql/engin", "--fast")) {
+            assertThatIllegalArgumentException()
+                    .as(line)
+                    .isThrownBy(
+                            () -> Options.parse(List.of(line.split(" ")), List.of("sql/engine")));
+        }
+    }
+
+    @Test
+    void theLongTierResumesWithFailuresAndUnfinishedSuitesOnNewSeeds() throws IOException {
+        Path file = directory.resolve("journal");
+        FailedSeeds failed = new FailedSeeds(Files.createFile(directory.resolve("seeds")));
+        List<Suite> suites =
+                List.of(
+                        suite("A"),
+                        suite("B"),
+                        suite("C"),
+                        new Suite(MODULE, "Soak", List.of(), DAY.multipliedBy(2)));
+        Schedule first = new LongSchedule(suites, DAY, new Journal(file, "old"), failed);
+        Suite before = runNext(first, Event.of(Event.Kind.PASSED));
+        runNext(first, Event.of(Event.Kind.FAILED, "B#m", "7", "wrong"));
+        assertThat(first.next(Optional.empty()).map(Suite::name)).contains("C");
+        Files.writeString(file, "a line that was cut\toff", StandardOpenOption.APPEND);
+
+        Journal journal = new Journal(file, "new");
+        journal.printCoverage(suites, out);
+        assertThat(printed.toString(UTF_8))
+                .contains(
+                        "Not run since old (1):\n  samples A",
+                        "Failed at old (1):\n  samples B",
+                        "Never run to the end (2)",
+                        "0 of 4");
+        assertThat(failed.read())
+                .containsExactly(List.of("B#m", Suite.LONG_FORM, "-Dquorate.seed=7"));
+
+        Schedule second = new LongSchedule(suites, DAY, journal, failed);
+        for (String name : List.of("B", "C", "A", "B")) {
+            Suite suite = runNext(second, Event.of(Event.Kind.PASSED));
+            assertThat(suite.name()).isEqualTo(name);
+            assertThat(suite.properties()).isNotEqualTo(before.properties());
+        }
+        new Journal(file, "new").printCoverage(suites, out);
+        assertThat(printed.toString(UTF_8)).contains("3 of 4 suites have passed at new");
+    }
+
+    private Suite runNext(Schedule schedule, Event outcome) throws IOException {
+        Suite suite = schedule.next(Optional.empty()).orElseThrow();
+        schedule.finish(new Result(suite, List.of(outcome), Duration.ZERO, true, directory));
+        return suite;
+    }
+
+    private String run(List<String> arguments, Duration limit, String... methods) throws Exception {
+        List<Suite> suites =
+                Stream.of(methods).map(method -> suite(Sample.class.getName() + method)).toList();
+        new WorkerPool(
+                        new FixedSchedule(suites, 1, limit),
+                        Options.parse(arguments, List.of()),
+                        report,
+                        directory)
+                .run(1);
+        report.printSummary();
+        return printed.toString(UTF_8);
+    }
+
+    private static Suite suite(String name) {
+        return new Suite(MODULE, name, List.of(), Duration.ZERO);
+    }
+}
