@@ -176,12 +176,19 @@ class RaftStoreTest {
         cluster.propose("before");
         Node old = cluster.awaitLeader();
         cluster.network.cutOff(old.env().node());
-        Promise<ProposeResult> lost =
-                old.group().propose(old.machine().leadingTerm(), ByteSlice.utf8("lost"));
-        Promise<ReadResult> read = old.group().readIndex();
+        long term = old.machine().leadingTerm();
+        Promise<ProposeResult> lost = old.group().propose(term, ByteSlice.utf8("lost"));
+        // It may serve reads while its lease lasts, during which no other node leads.
+        ReadResult read;
+        boolean isReplaced;
+        do {
+            isReplaced =
+                    NODES.stream().anyMatch(id -> cluster.node(id).machine().leadingTerm() > term);
+            read = old.group().readIndex().await(old.env(), PATIENCE_NANOS);
+        } while (read instanceof ReadResult.Ready && !isReplaced);
         assertThat(lost.await(old.env(), PATIENCE_NANOS))
                 .isEqualTo(new ProposeResult.Undetermined());
-        assertThat(read.await(old.env(), PATIENCE_NANOS)).isInstanceOf(ReadResult.NotLeader.class);
+        assertThat(read).isInstanceOf(ReadResult.NotLeader.class);
         Node next = cluster.awaitLeaderOtherThan(List.of(old.env().node()));
         assertThat(
                         next.group()
