@@ -13,6 +13,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.PlanNode.ChangedTable;
 import io.quorate.sql.plan.PlanNode.MergeAction;
 import io.quorate.sql.plan.TableKeys;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param named the locks on the tables and views that it names, in the order in which PostgreSQL takes them
 /// @param implied those on the partitions and inheritors that it is known to use
 /// @param ofForeignKeys those for every check or action that it could cause. Most runs take them on demand
-/// @param ofSequences those for the sequences from which it computes the new values of existing rows
+/// @param sequences the arguments of the `nextval` calls that compute the new values of existing rows
 /// @param views the oids of the views among `named`
 /// @param routers the oids of the partitioned tables through which it may route rows
 /// @param hasOnDemandMembers whether only its rows tell which partitions it needs
@@ -36,7 +37,7 @@ public record PlanLocks(
         List<Lock> named,
         List<Lock> implied,
         List<Lock> ofForeignKeys,
-        List<Lock> ofSequences,
+        List<Expr> sequences,
         List<Long> views,
         List<Long> routers,
         boolean hasOnDemandMembers) {
@@ -86,7 +87,7 @@ public record PlanLocks(
                 List.copyOf(named),
                 List.copyOf(found.own),
                 List.copyOf(found.ofForeignKeys),
-                List.copyOf(found.ofSequences),
+                List.copyOf(found.sequences),
                 List.copyOf(views),
                 plan.access().scanned().stream()
                         .map(TableDescriptor::oid)
@@ -121,6 +122,24 @@ public record PlanLocks(
                                         ? writing
                                         : TableLockMode.ACCESS_SHARE))
                 .toList();
+    }
+
+    /// The locks on the `sequences` that constants or parameters name. A cached plan has parameters in place of literals.
+    public List<Lock> ofSequences(@Nullable Object[] parameters) {
+        List<Lock> locks = new ArrayList<>();
+        for (Expr sequence : sequences) {
+            Object value =
+                    switch (sequence) {
+                        case Expr.Constant constant -> constant.value();
+                        case Expr.Parameter parameter when parameter.index() < parameters.length ->
+                                parameters[parameter.index()];
+                        default -> null;
+                    };
+            if (value instanceof Long oid) {
+                locks.add(new Lock(oid, TableLockMode.ROW_EXCLUSIVE));
+            }
+        }
+        return locks;
     }
 
     /// For a run that cannot lock on demand.
@@ -159,7 +178,7 @@ public record PlanLocks(
     private static final class Collector {
         final Set<Lock> own = new LinkedHashSet<>();
         final Set<Lock> ofForeignKeys = new LinkedHashSet<>();
-        final Set<Lock> ofSequences = new LinkedHashSet<>();
+        final Set<Expr> sequences = new LinkedHashSet<>();
 
         /// The partitioned tables at and below the statement's targets.
         final Set<Long> branches = new HashSet<>();
@@ -219,8 +238,9 @@ public record PlanLocks(
         private void draws(Expr expr) {
             if (expr instanceof Expr.Call call
                     && call.callee().name().equals("nextval")
-                    && call.children().getFirst() instanceof Expr.Constant(Long sequence, _)) {
-                ofSequences.add(new Lock(sequence, TableLockMode.ROW_EXCLUSIVE));
+                    && call.children().size() == 1
+                    && call.children().getFirst().type().equals(SqlType.REGCLASS)) {
+                sequences.add(call.children().getFirst());
             }
             expr.children().forEach(this::draws);
         }

@@ -142,7 +142,7 @@ final class Admission {
                 awaitReferenced(plan);
                 // PostgreSQL computes a row before it locks it, so it holds none while it waits
                 // here.
-                plan.locks().ofSequences().forEach(this::lockIfContended);
+                plan.locks().ofSequences(statement.parameters()).forEach(this::lockIfContended);
             }
             boolean hasChanged = guard.catchUpAfter(waits) && visibleSchema.schema() != schema;
             if (refused == null && !hasChanged && guard.awaitWritable(plan.physical())) {
