@@ -148,6 +148,7 @@
                 <root>${project.basedir}/../../sql/types/src/test/java</root>
                 <root>${project.basedir}/../../sql/functions/src/test/java</root>
                 <root>${project.basedir}/../../sql/api/src/test/java</root>
+                <root>${project.basedir}/../../sql/coordination/src/test/java</root>
                 <root>${project.basedir}/../../sql/catalog/src/test/java</root>
                 <root>${project.basedir}/../../sql/executor/src/test/java</root>
                 <root>${project.basedir}/../../sql/ddl/src/test/java</root>
