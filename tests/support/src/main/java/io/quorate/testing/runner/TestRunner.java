@@ -59,12 +59,8 @@ public final class TestRunner {
                 Files.delete(log);
             }
         }
-        Runtime.getRuntime()
-                .addShutdownHook(
-                        new Thread(() ->
-                                ProcessHandle.current()
-                                        .descendants()
-                                        .forEach(ProcessHandle::destroyForcibly)));
+        Thread main = Thread.currentThread();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> endProcesses(main)));
         report.progress("building; the logs are in " + logs);
         Build build = new Build(checkout, options, logs.resolve("build.log"));
         List<TestModule> modules = build.awaitModules();
@@ -90,6 +86,12 @@ public final class TestRunner {
         }
         report.progress("done");
         return !report.hasFailures();
+    }
+
+    /// After an interrupt this makes the workers fail, which the main thread then reports in one line.
+    private static void endProcesses(Thread main) {
+        main.setUncaughtExceptionHandler((_, _) -> System.err.println("tests/run: interrupted"));
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
     }
 
     private void runOnce(List<Suite> suites) throws InterruptedException, ExecutionException {
