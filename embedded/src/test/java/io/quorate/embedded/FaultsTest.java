@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.embedded.junit.QuorateTest;
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.LongTier;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each test leaves its faults to the extension, and creates the same table in its own database.
 @QuorateTest
+@DefaultTier
 class FaultsTest {
     private final QuorateCluster cluster;
     private final DataSource database;

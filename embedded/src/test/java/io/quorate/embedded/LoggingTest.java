@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.quorate.embedded.junit.QuorateTest;
+import io.quorate.testing.DefaultTier;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /// The application's logging configuration applies to Calcite, and Logback's default level is DEBUG.
 @QuorateTest
+@DefaultTier
 class LoggingTest {
     @Test
     void joinsArePlannedWhileCalciteLogsItsPlans(DataSource database) throws SQLException {

@@ -2,6 +2,7 @@ package io.quorate.labs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import java.io.PrintWriter;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Scaled
+@DefaultTier
 class LabTest {
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.codec.FrontendDecoder;
 import io.quorate.pgwire.message.FrontendMessage;
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import java.io.ByteArrayOutputStream;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /// Seeded sequences of valid and damaged messages. `-Dquorate.seeds=N` runs more seeds.
 @Scaled
+@DefaultTier
 final class ProtocolFuzzTest {
 
     private static final List<String> LINES =

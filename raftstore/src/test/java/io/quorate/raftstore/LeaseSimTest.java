@@ -6,6 +6,7 @@ import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.FaultKind;
 import io.quorate.sim.FaultPlan;
 import io.quorate.sim.SimMachine;
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /// What leases promise, on whole stores in simulated worlds: nothing stale is ever read, and a leader that
 /// cannot serve is replaced soon.
 @Scaled
+@DefaultTier
 class LeaseSimTest {
 
     /// Short troubles: stores that are back while others still count on what they promised.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.sim.FaultKind;
 import io.quorate.sim.FaultPlan;
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /// Stores in simulated worlds that keep so little of the log that whoever is away for a moment needs a
 /// snapshot.
 @Scaled
+@DefaultTier
 class SnapshotSimTest {
     /// Snapshots of many chunks, at a rate that lets faults happen in between.
     private static final SnapshotConfig TIGHT =

@@ -15,6 +15,7 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionStatus;
 import io.quorate.region.testing.RegionCluster;
+import io.quorate.testing.DefaultTier;
 import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+@DefaultTier
 class AutomaticSplitTest {
     private static final NodeId ONE = new NodeId(1);
     private static final long TIMEOUT_NANOS = 20_000_000_000L;

@@ -14,6 +14,7 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.replica.state.RegionRecords;
+import io.quorate.testing.DefaultTier;
 import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@DefaultTier
 class MergeTest extends ReshapedStores {
     @Test
     void emptiedRegionsMergeButFullOnesDoNot() {

@@ -17,6 +17,7 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.LinkQuality;
+import io.quorate.testing.DefaultTier;
 import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 /// Clients add to counters by one-phase commits while stores lose power, links break, leaders move and
 /// regions split. In the end each counter holds exactly what was acknowledged, no read went back
 /// behind an acknowledged addition, and every read finds the same again.
+@DefaultTier
 class RegionFaultsTest {
     private static final int CLIENTS = 4;
     private static final int ADDITIONS = 40;

@@ -22,6 +22,7 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimDisk;
+import io.quorate.testing.DefaultTier;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,6 +33,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /// A store was away until the logs of its regions were cut short, and comes back.
+@DefaultTier
 class RegionSnapshotTest {
     private static final long TIMEOUT_NANOS = 20_000_000_000L;
 

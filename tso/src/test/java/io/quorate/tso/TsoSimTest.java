@@ -10,6 +10,7 @@ import io.quorate.raftstore.RaftStoreConfig;
 import io.quorate.sim.LinkQuality;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
+import io.quorate.testing.DefaultTier;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.ClusterMeta.SchemaLease;
 import io.quorate.tso.api.Timestamp;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The oracle on three nodes over real Raft groups, in a simulated world.
+@DefaultTier
 class TsoSimTest {
     private static final List<NodeId> NODES = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
 

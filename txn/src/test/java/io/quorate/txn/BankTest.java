@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sim.SimRandom;
+import io.quorate.testing.DefaultTier;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager.Outcome;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Clients on three nodes move money between accounts in three regions, each transfer noting itself in
 /// a row of its own, while requests and answers get lost and nodes die. The total is exact in every
 /// snapshot, and every client was told the truth about every transfer.
+@DefaultTier
 class BankTest {
     private static final int ACCOUNTS = 9;
     private static final int BALANCE = 100;

@@ -3,6 +3,7 @@ package io.quorate.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.monitor.NodeMonitor;
+import io.quorate.testing.DefaultTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node on an empty directory is ready only when it votes again.
+@DefaultTier
 class ReadinessTest {
     @Test
     void aWipedNodeIsNotReadyWithoutItsReplicas(@TempDir Path data, @TempDir Path lost)

@@ -3,6 +3,7 @@ package io.quorate.raftstore.liveness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.check.Check;
+import io.quorate.testing.DefaultTier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// The one promise that all leases rest on: what a store counts on, the other one keeps, or knows after a
 /// new start that it may have to.
+@DefaultTier
 class StoreLivenessTest {
     private static final long MILLI = 1_000_000L;
     private static final SupportTimes TIMES = SupportTimes.lasting(2_000 * MILLI);

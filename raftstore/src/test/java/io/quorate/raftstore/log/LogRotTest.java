@@ -13,6 +13,7 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.raft.message.Entry;
 import io.quorate.raftstore.raft.message.EntryKind;
 import io.quorate.raftstore.raft.ready.HardState;
+import io.quorate.testing.DefaultTier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// What was synced is damaged, at every place: each group is whole afterwards, or known to be damaged.
+@DefaultTier
 class LogRotTest {
     private static final String FILE = LogFormat.path(1);
     private static final GroupId G4 = new GroupId(4);

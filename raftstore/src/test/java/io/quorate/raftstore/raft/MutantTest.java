@@ -3,6 +3,7 @@ package io.quorate.raftstore.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.check.InvariantBroken;
+import io.quorate.testing.DefaultTier;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The tests of the core notice the bugs that the field has met: each is planted in turn, and the
 /// part of the tests named with it must fail, by an assertion or by a check of the core itself.
+@DefaultTier
 class MutantTest {
 
     static List<Mutant> mutants() {

@@ -21,6 +21,7 @@ import io.quorate.region.format.WriteRecord;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /// A scan gets the same rows from the column cache as from the engine.
 @Scaled
+@DefaultTier
 class ReplicaCacheTest {
     private static final int STEPS = 150;
     private static final int KEYS = 3_000;

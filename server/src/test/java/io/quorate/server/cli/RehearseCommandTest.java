@@ -2,6 +2,7 @@ package io.quorate.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.DefaultTier;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The statements that the JVM learns from are answered, all of them.
+@DefaultTier
 final class RehearseCommandTest {
     @TempDir private Path data = Path.of("");
 

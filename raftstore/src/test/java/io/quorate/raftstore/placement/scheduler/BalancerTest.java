@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.Usage;
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.LongTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Where many rounds of the scheduler lead.
 @Scaled
+@DefaultTier
 class BalancerTest {
     @Test
     void aNewNodeGetsItsShareWithFewMoves() {

@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.placement.report.GroupReport;
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /// Co-location groups in a [ModelCluster].
 @Scaled
+@DefaultTier
 class SlicesTest {
     private static final int TENANTS = 60;
     private static final Tenants GROUP = new Tenants(4);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.raftstore.raft.membership.ConfState;
 import io.quorate.raftstore.raft.ready.RaftRole;
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Tier;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// No state within reach breaks a safety property. [RaftSearch] looks further.
 @Scaled
+@DefaultTier
 class RaftSearchTest {
     private static final int STATES =
             Integer.getInteger("search.states", Tier.size(250_000, 1_000_000));

@@ -2,6 +2,7 @@ package io.quorate.sql.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dquorate.seed=N` chooses other mutants, `-Dquorate.seeds=N` runs that many seeds.
 @Scaled
+@DefaultTier
 class StatementFuzzTest {
     private static final int MUTANTS_PER_STATEMENT = 8;
     private static final List<String> SCRIPTS =

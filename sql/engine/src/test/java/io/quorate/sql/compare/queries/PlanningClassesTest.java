@@ -7,11 +7,13 @@ import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
+import io.quorate.testing.DefaultTier;
 import java.lang.management.ClassLoadingMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+@DefaultTier
 final class PlanningClassesTest {
     private static final int QUERIES = 1000;
 

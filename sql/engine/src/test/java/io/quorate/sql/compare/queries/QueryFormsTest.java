@@ -9,6 +9,7 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.testing.Tier;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Generated queries, each asked in several ways that must give the same rows. This needs no other
 /// database.
 @Scaled
+@DefaultTier
 class QueryFormsTest {
     private static final long SEED = Seeds.single(1);
     private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(120, 250));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sql.compare.Answer;
 import io.quorate.sql.compare.Chance;
 import io.quorate.sql.compare.QuorateSource;
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /// Generated queries keep their answers as views, whatever is renamed, added or set afterwards, and so does
 /// the SQL that `pg_get_viewdef` prints for them.
 @Scaled
+@DefaultTier
 class StoredQueryTest {
     private static final long SEED = Seeds.single(1);
     private static final int QUERIES = Integer.getInteger("quorate.queries", 120);

@@ -7,6 +7,7 @@ import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
 import io.quorate.sql.type.SqlType;
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Tier;
 import java.lang.reflect.Constructor;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Replays the statements of `bench/application.sh`, and counts every run of the optimizer as a miss.
 @Scaled
+@DefaultTier
 final class ApplicationPlansTest {
     private static final Path SOURCES = Path.of("../../bench/application");
     private static final int SHRINK = Tier.size(30, 2);

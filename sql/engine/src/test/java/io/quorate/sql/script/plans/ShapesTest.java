@@ -9,6 +9,7 @@ import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
 import io.quorate.sql.type.SqlType;
+import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.testing.Tier;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Statements of one shape share their plans, and answer as if each were planned for itself.
 @Scaled
+@DefaultTier
 final class ShapesTest {
     private static final int ROUNDS = Tier.size(12, 1000);
     private static final Pattern LIST = Pattern.compile("«([^«»]*)»");

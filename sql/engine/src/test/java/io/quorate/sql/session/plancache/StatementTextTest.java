@@ -7,6 +7,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.lex.Lexer;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
+import io.quorate.testing.DefaultTier;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// What the one pass takes for a literal is one for the lexer.
+@DefaultTier
 final class StatementTextTest {
     private static final List<String> PIECES =
             List.of(

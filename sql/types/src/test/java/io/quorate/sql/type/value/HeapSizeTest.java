@@ -9,6 +9,7 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.numeric.Numeric;
+import io.quorate.testing.DefaultTier;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.math.BigDecimal;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// What rows are charged for, beside what the heap really holds.
+@DefaultTier
 class HeapSizeTest {
     private static final int ROWS = 100_000;
     private static final int MEASUREMENTS = 5;
