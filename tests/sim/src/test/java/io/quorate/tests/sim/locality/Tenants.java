@@ -75,7 +75,8 @@ final class Tenants implements AutoCloseable {
         }
         SCHEMA.lines().forEach(statement -> ask(1, statement));
         assertThat(clients.getFirst().takeNotices()).isEmpty();
-        world.runFor(Duration.ofSeconds(1));
+        // For three seconds after a hand-over was asked for, row locks take a Raft round.
+        world.runFor(Duration.ofSeconds(4));
     }
 
     /// The rows of a statement, with their columns joined by `|`.
