@@ -30,13 +30,13 @@
   </dependencies>
 
   <profiles>
-    <!-- Simulated time does not pass while a seed waits for a processor, so seeds run at nice 10 and yield to the
+    <!-- Simulated time does not pass while a seed waits for a processor, so seeds run at nice 5 and yield to the
          suites beside them, whose time is real. Without root, the JVM would warn that it cannot raise priorities. -->
     <profile>
       <id>linux</id>
       <activation><os><name>linux</name></os></activation>
       <properties>
-        <test.priority>-XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=10 -XX:CompilerThreadPriority=0 -XX:VMThreadPriority=0 -XX:-PrintWarnings</test.priority>
+        <test.priority>-XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=5 -XX:CompilerThreadPriority=0 -XX:VMThreadPriority=0 -XX:-PrintWarnings</test.priority>
       </properties>
     </profile>
   </profiles>
