@@ -51,8 +51,16 @@ public final class Functions {
         this.operators = new Operators(operators);
     }
 
-    /// All that is built in. Reads the data files: make it once per process.
+    /// All that is built in. The nodes of a process share it, because reading the data files takes a tenth of a second.
     public static Functions builtin() {
+        return Loaded.BUILT_IN;
+    }
+
+    private static final class Loaded {
+        static final Functions BUILT_IN = load();
+    }
+
+    private static Functions load() {
         Registry registry = new Registry();
         Builtins.register(registry);
         Tables tables = new Tables(registry);
