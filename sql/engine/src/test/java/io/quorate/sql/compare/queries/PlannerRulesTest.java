@@ -28,8 +28,7 @@ class PlannerRulesTest {
     /// For each seed.
     private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(100, 2_000));
 
-    private static final Pattern OUTER_JOIN =
-            Pattern.compile("(LEFT|RIGHT|Tier.isLong())( OUTER)? JOIN");
+    private static final Pattern OUTER_JOIN = Pattern.compile("(LEFT|RIGHT|FULL)( OUTER)? JOIN");
     private static final List<Integer> SIZES = List.of(10, 10, 1_000, 1_000, 20_000, 5_000_000);
     private static final long CRAMPED_ROW_BYTES = 4_000;
 
