@@ -98,14 +98,13 @@
          tests start no node processes and no parallel seeds run two at a time. tests/sim is the exception. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <test.forks>1</test.forks>
-    <!-- Flags that only Linux has; see the profiles named linux. -->
+    <!-- Flags that only Linux has; see the profile named linux. -->
     <test.pages></test.pages>
-    <test.priority></test.priority>
     <!-- Further flags for the test JVMs of one module, and for the node processes that they start. -->
     <test.options></test.options>
     <test.nodeOptions></test.nodeOptions>
     <!-- What every test JVM gets: a heap, metaspace and code cache whose growth causes no full collection, the simulator's one reflection, and native code without a warning. -->
-    <test.jvm>${test.jit} ${test.pages} ${test.priority} ${test.options} -Xms2g -Xmx2g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -Xss8m -XX:+UseParallelGC --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</test.jvm>
+    <test.jvm>${test.jit} ${test.pages} ${test.options} -Xms2g -Xmx2g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -Xss8m -XX:+UseParallelGC --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</test.jvm>
   </properties>
 
   <dependencyManagement>

@@ -12,8 +12,8 @@
   <description>Whole clusters in the simulator.</description>
 
   <!-- The same code runs for minutes, so the JIT's top tier pays: it halves the time of a seed.
-       The limits on inlining are those of a node. -->
-  <properties><test.jit>-XX:InlineSmallCode=1000 -XX:FreqInlineSize=150</test.jit></properties>
+       It inlines little and takes only the hottest methods, or compiling would cost as much as it saves. -->
+  <properties><test.jit>-XX:InlineSmallCode=1000 -XX:FreqInlineSize=50 -XX:Tier4InvocationThreshold=20000 -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId><scope>test</scope></dependency>
@@ -28,16 +28,4 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
-
-  <profiles>
-    <!-- Simulated time does not pass while a seed waits for a processor, so seeds run at nice 5 and yield to the
-         suites beside them, whose time is real. Without root, the JVM would warn that it cannot raise priorities. -->
-    <profile>
-      <id>linux</id>
-      <activation><os><name>linux</name></os></activation>
-      <properties>
-        <test.priority>-XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=5 -XX:CompilerThreadPriority=0 -XX:VMThreadPriority=0 -XX:-PrintWarnings</test.priority>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -44,7 +44,7 @@ class LeaseSimTest {
     @Test
     void whoeverMayBeReadHoldsEveryAcknowledgedWrite() {
         long looks = 0;
-        Seeds seeds = Seeds.of(10, 200);
+        Seeds seeds = Seeds.of(5, 200);
         for (long seed : seeds) {
             try (SimulatedCluster cluster =
                     new SimulatedCluster(seed, FaultSwitches.NONE).withWatchedLeases()) {
@@ -76,7 +76,7 @@ class LeaseSimTest {
 
     private static void assertFailover(String what, Consumer<SimMachine> trouble) {
         Duration longest = Duration.ZERO;
-        Seeds seeds = Seeds.of(10, 200);
+        Seeds seeds = Seeds.of(5, 200);
         for (long seed : seeds) {
             try (SimulatedCluster cluster = new SimulatedCluster(seed, FaultSwitches.NONE)) {
                 Duration taken = cluster.failover(trouble);

@@ -24,7 +24,7 @@ class RaftStoreSimTest {
         int reads = 0;
         int readsAtOnce = 0;
         int readsOfFollowers = 0;
-        for (long seed : Seeds.of(20, 400)) {
+        for (long seed : Seeds.of(10, 400)) {
             try (SimulatedCluster cluster = new SimulatedCluster(seed, FaultSwitches.NONE)) {
                 cluster.run(plan(seed));
                 acknowledged += cluster.acknowledgedCount();

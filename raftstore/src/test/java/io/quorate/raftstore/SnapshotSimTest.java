@@ -61,7 +61,7 @@ class SnapshotSimTest {
     @Test
     void aStoreThatLostItsDiskComesBackAsSomebodyNew() {
         int lost = 0;
-        for (long seed = 0; seed < 3; seed++) {
+        for (long seed : Seeds.of(3, 60)) {
             try (SimulatedCluster cluster =
                     new SimulatedCluster(seed, FaultSwitches.NONE, ROOMY).withLostDisks()) {
                 cluster.run(FaultPlan.quiet(Duration.ofSeconds(60)));
@@ -77,7 +77,7 @@ class SnapshotSimTest {
     @Test
     void aStoreWhoseLogRottedComesBackAsSomebodyNew() {
         int rotted = 0;
-        for (long seed = 0; seed < 2; seed++) {
+        for (long seed : Seeds.of(2, 40)) {
             try (SimulatedCluster cluster =
                     new SimulatedCluster(seed, FaultSwitches.NONE, ROOMY).withRottingLogs()) {
                 cluster.run(FaultPlan.quiet(Duration.ofSeconds(40)));

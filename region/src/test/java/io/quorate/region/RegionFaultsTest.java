@@ -18,6 +18,8 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.LinkQuality;
 import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.Test;
 /// regions split. In the end each counter holds exactly what was acknowledged, no read went back
 /// behind an acknowledged addition, and every read finds the same again.
 @DefaultTier
+@Scaled
 class RegionFaultsTest {
     private static final int CLIENTS = 4;
     private static final int ADDITIONS = 40;
@@ -45,7 +48,7 @@ class RegionFaultsTest {
 
     @Test
     void countersHoldWhatWasAcknowledged() {
-        for (long seed = 1; seed <= 12; seed++) {
+        for (long seed : Seeds.from(1, 6, 500)) {
             try (RegionCluster cluster =
                     new RegionCluster(seed, OPTIONS, RegionFaults.NONE).keepingMembers()) {
                 new Run(cluster, seed).run();

@@ -23,6 +23,8 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimDisk;
 import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /// A store was away until the logs of its regions were cut short, and comes back.
 @DefaultTier
+@Scaled
 class RegionSnapshotTest {
     private static final long TIMEOUT_NANOS = 20_000_000_000L;
 
@@ -60,7 +63,7 @@ class RegionSnapshotTest {
 
     @Test
     void crashesWhileSnapshotsComeInLeaveTheSameInTheEnd() {
-        for (long seed = 2; seed <= 7; seed++) {
+        for (long seed : Seeds.from(2, 3, 200)) {
             try (RegionCluster cluster = cluster(seed).keepingMembers()) {
                 Random chance = new Random(seed);
                 missSplit(cluster);

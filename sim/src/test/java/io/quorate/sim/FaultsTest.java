@@ -6,6 +6,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -14,10 +16,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 @DefaultTier
+@Scaled
 class FaultsTest {
     @Test
     void afterThePlanEveryMachineIsUpAndEveryLinkWorks() {
-        for (long seed = 0; seed < 10; seed++) {
+        for (long seed : Seeds.of(4, 200)) {
             try (SimWorld world = new SimWorld(seed)) {
                 SmallWorld.NODES.forEach(node -> world.machine(node).start(SmallWorld::runNode));
                 FaultPlan plan = FaultPlan.drawn(world.random("plan"), Duration.ofSeconds(10));

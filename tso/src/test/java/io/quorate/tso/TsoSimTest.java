@@ -11,6 +11,8 @@ import io.quorate.sim.LinkQuality;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.ClusterMeta.SchemaLease;
 import io.quorate.tso.api.Timestamp;
@@ -22,12 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// The oracle on three nodes over real Raft groups, in a simulated world.
 @DefaultTier
+@Scaled
 class TsoSimTest {
     private static final List<NodeId> NODES = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
 
@@ -38,7 +42,7 @@ class TsoSimTest {
     /// clocks jump by up to an hour: every answer is greater than all answers given before the
     /// question was asked, and afterwards the oracle serves again.
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void everyTimestampIsGreaterThanAllGivenBefore(long seed) {
         try (Cluster cluster = new Cluster(seed)) {
             List<Given> given = new ArrayList<>();
@@ -275,5 +279,9 @@ class TsoSimTest {
         public void close() {
             world.close();
         }
+    }
+
+    static LongStream seeds() {
+        return Seeds.from(1, 4, 500).longs();
     }
 }

@@ -8,6 +8,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sim.SimRandom;
 import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager.Outcome;
@@ -24,13 +26,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clients on three nodes move money between accounts in three regions, each transfer noting itself in
 /// a row of its own, while requests and answers get lost and nodes die. The total is exact in every
 /// snapshot, and every client was told the truth about every transfer.
 @DefaultTier
+@Scaled
 class BankTest {
     private static final int ACCOUNTS = 9;
     private static final int BALANCE = 100;
@@ -43,10 +44,9 @@ class BankTest {
                     TxnWorld.OPTIMISTIC,
                     TxnWorld.AUTOCOMMIT);
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 20, 40, 60, 80})
-    void theTotalIsExactAndEveryClientWasToldTheTruth(int firstSeed) {
-        for (long seed = firstSeed; seed < firstSeed + 20; seed++) {
+    @Test
+    void theTotalIsExactAndEveryClientWasToldTheTruth() {
+        for (long seed : Seeds.of(50, 10_000)) {
             try (Bank bank = new Bank(seed, TxnFaults.NONE)) {
                 bank.run();
                 bank.judge();

@@ -7,6 +7,8 @@ import io.quorate.common.env.Env;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 /// The coordinator dies at every single request it sends, before it
 /// arrives, after it ran, or so that it arrives long after the death. A later reader finds
 /// everything or nothing, and no lock is left on what was read.
+@Scaled
 class CoordinatorDeathTest {
     private static final List<String> KEYS = List.of("a1", "a2", "b1", "c1");
     private static final Map<String, String> BEFORE =
@@ -36,27 +39,26 @@ class CoordinatorDeathTest {
 
     @Test
     void aPessimisticTransactionOverThreeRegionsEndsWholeWhereverItsCoordinatorDies() {
-        assertWholeWherever(TxnWorld.READ_COMMITTED, List.of("b", "c"), 3);
+        assertWholeWherever(TxnWorld.READ_COMMITTED, List.of("b", "c"));
     }
 
     @Test
     void anOptimisticTransactionOverThreeRegionsEndsWholeWhereverItsCoordinatorDies() {
-        assertWholeWherever(TxnWorld.OPTIMISTIC, List.of("b", "c"), 3);
+        assertWholeWherever(TxnWorld.OPTIMISTIC, List.of("b", "c"));
     }
 
     @Test
     void aTwoPhaseTransactionEndsWholeWhereverItsCoordinatorDies() {
-        assertWholeWherever(TxnWorld.SERIALIZABLE, List.of("b", "c"), 3);
+        assertWholeWherever(TxnWorld.SERIALIZABLE, List.of("b", "c"));
     }
 
     @Test
     void aOnePhaseTransactionEndsWholeWhereverItsCoordinatorDies() {
-        assertWholeWherever(TxnWorld.OPTIMISTIC, List.of(), 3);
+        assertWholeWherever(TxnWorld.OPTIMISTIC, List.of());
     }
 
-    private static void assertWholeWherever(
-            TransactionOptions options, List<String> borders, int seeds) {
-        for (long seed = 0; seed < seeds; seed++) {
+    private static void assertWholeWherever(TransactionOptions options, List<String> borders) {
+        for (long seed : Seeds.of(3, 200)) {
             List<RegionRequest> all = requestsOf(seed, options, borders);
             assertThat(all).isNotEmpty();
             for (int at = 0; at < all.size(); at++) {

@@ -6,6 +6,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sim.SimRandom;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.RowCursor;
@@ -15,11 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
+@Scaled
 class CursorTest {
     private static final int KEYS = 300;
 
@@ -27,7 +31,7 @@ class CursorTest {
     /// and page sizes, borders that move meanwhile, and writes between two steps of a cursor, which it
     /// must not show.
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @MethodSource("seeds")
     void showsTheSnapshotWithOwnWritesOnTop(long seed) {
         try (TxnWorld cluster = new TxnWorld(seed, List.of("k100", "k200"))) {
             SimRandom random = cluster.world().random("test");
@@ -134,5 +138,9 @@ class CursorTest {
 
     private static String key(int number) {
         return String.format("k%03d", number);
+    }
+
+    static LongStream seeds() {
+        return Seeds.from(1, 6, 500).longs();
     }
 }

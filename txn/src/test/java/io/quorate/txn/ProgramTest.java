@@ -7,6 +7,8 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.sim.SimRandom;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.Piece;
@@ -23,19 +25,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The program of these regions lists the rows it is given.
+@Scaled
 class ProgramTest {
     private static final int KEYS = 600;
     private static final ByteSlice LIST = ByteSlice.utf8("list");
 
     /// While borders move, others write and leave locks, and requests get lost.
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @MethodSource("seeds")
     void programsSeeTheRowsThatCursorsShow(long seed) {
         try (TxnWorld cluster = new TxnWorld(seed, List.of("k200", "k400"))) {
             Map<String, String> rows = new TreeMap<>();
@@ -226,5 +231,9 @@ class ProgramTest {
 
     private static String key(int number) {
         return "k%03d".formatted(number);
+    }
+
+    static LongStream seeds() {
+        return Seeds.from(1, 3, 200).longs();
     }
 }

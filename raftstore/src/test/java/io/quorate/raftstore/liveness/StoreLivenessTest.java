@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.check.Check;
 import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -13,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /// The one promise that all leases rest on: what a store counts on, the other one keeps, or knows after a
 /// new start that it may have to.
 @DefaultTier
+@Scaled
 class StoreLivenessTest {
     private static final long MILLI = 1_000_000L;
     private static final SupportTimes TIMES = SupportTimes.lasting(2_000 * MILLI);
@@ -92,7 +95,8 @@ class StoreLivenessTest {
     void whatAStoreCountsOnTheOtherKeeps() {
         int counted = 0;
         int bound = 0;
-        for (long seed = 0; seed < 40; seed++) {
+        Seeds seeds = Seeds.of(8, 400);
+        for (long seed : seeds) {
             Random random = new Random(seed);
             stores.clear();
             letters.clear();
@@ -133,8 +137,10 @@ class StoreLivenessTest {
                 }
             }
         }
-        assertThat(counted).as("support is there most of the time").isGreaterThan(40 * STEPS);
-        assertThat(bound).as("restarts in the middle of it").isGreaterThan(100);
+        assertThat(counted)
+                .as("support is there most of the time")
+                .isGreaterThan(seeds.drawn() * STEPS);
+        assertThat(bound).as("restarts in the middle of it").isGreaterThan(5 * seeds.drawn() / 2);
     }
 
     @Test

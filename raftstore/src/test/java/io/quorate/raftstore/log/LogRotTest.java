@@ -14,6 +14,8 @@ import io.quorate.raftstore.raft.message.Entry;
 import io.quorate.raftstore.raft.message.EntryKind;
 import io.quorate.raftstore.raft.ready.HardState;
 import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /// What was synced is damaged, at every place: each group is whole afterwards, or known to be damaged.
 @DefaultTier
+@Scaled
 class LogRotTest {
     private static final String FILE = LogFormat.path(1);
     private static final GroupId G4 = new GroupId(4);
@@ -244,7 +247,7 @@ class LogRotTest {
     @Test
     void noHoleIsPassedOverInSilence() throws IOException {
         int unharmed = 0;
-        for (int seed = 0; seed < 400; seed++) {
+        for (int seed : Seeds.of(400, 10_000)) {
             Random chance = new Random(seed);
             FakeDisk fresh = new FakeDisk();
             writeSome(fresh, chance);

@@ -3,20 +3,20 @@ package io.quorate.raftstore.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Raft's promises under chance: election safety, log matching, leader completeness, state-machine
-/// safety, durability of what is committed, and linearizable reads. `-Dsoup.seeds=N` runs more of
-/// them, `-Dsoup.seed=S` repeats one.
+/// safety, durability of what is committed, and linearizable reads.
+@Scaled
 class RaftSoupTest {
     private static final int STIRS = 4_000;
     private static final int CALM_ROUNDS_MAX = 600;
-    private static final long SEEDS = Long.getLong("soup.seeds", 60);
 
     @ParameterizedTest(name = "{0} replicas, applying before durable {1}, changing members {2}")
     @CsvSource({
@@ -32,15 +32,8 @@ class RaftSoupTest {
     })
     void promisesHoldUnderLossRepetitionReorderingAndCrashes(
             int size, boolean applyBeforeDurable, boolean changesMembers) {
-        Long one = Long.getLong("soup.seed");
-        long[] seeds = one != null ? new long[] {one} : LongStream.range(0, SEEDS).toArray();
-        for (long seed : seeds) {
-            try {
-                run(new Soup(seed, size, applyBeforeDurable, changesMembers));
-            } catch (Throwable broken) {
-                throw new AssertionError(
-                        "seed " + seed + ": repeat with -Dsoup.seed=" + seed, broken);
-            }
+        for (long seed : Seeds.of(40, 10_000)) {
+            run(new Soup(seed, size, applyBeforeDurable, changesMembers));
         }
     }
 

@@ -22,6 +22,8 @@ import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.ReadView;
 import io.quorate.region.mvcc.Retention;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Test;
 /// Many transactions, each adding one to two counters, with their requests in any order, doubled,
 /// late, or given up half-way; resolvers, readers and a collector of garbage in between. Whatever happens: no read ever
 /// changes, a decided transaction stays decided, and the counters hold what was committed.
+@Scaled
 class CommandModelTest {
     private static final RegionHeader HEADER =
             new RegionHeader(new RegionId(2), new RegionEpoch(1, 1));
@@ -45,7 +48,7 @@ class CommandModelTest {
     void noReadChangesAndNoUpdateIsLost() {
         int committed = 0;
         int collecting = 0;
-        for (long seed = 1; seed <= 150; seed++) {
+        for (long seed : Seeds.from(1, 150, 10_000)) {
             World world = new World(seed);
             committed += world.run();
             collecting += world.deleted > 0 ? 1 : 0;

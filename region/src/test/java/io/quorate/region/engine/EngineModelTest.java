@@ -9,6 +9,8 @@ import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Both engines, against a model: what they hold, what their snapshots keep, where their cursors go.
+@Scaled
 class EngineModelTest {
     private static final int ROUNDS = 400;
 
@@ -29,7 +32,7 @@ class EngineModelTest {
 
     @Test
     void rocksEngineDoesWhatTheModelDoes() {
-        for (long seed = 1; seed <= 3; seed++) {
+        for (long seed : Seeds.from(1, 3, 100)) {
             try (StorageEngine engine = RocksEngine.open(directory.resolve("s" + seed), 8 << 20)) {
                 compare(engine, seed);
             }
@@ -38,7 +41,7 @@ class EngineModelTest {
 
     @Test
     void memoryEngineDoesWhatTheModelDoes() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed : Seeds.from(1, 20, 1_000)) {
             try (StorageEngine engine = new MemoryEngine(new MemoryStorage())) {
                 compare(engine, seed);
             }

@@ -16,6 +16,9 @@ public final class Seeds implements Iterable<Integer> {
     /// The system property that holds the seed in use, for the report of a failure.
     public static final String CURRENT = "quorate.currentSeed";
 
+    /// The frames that are searched for a static initializer.
+    private static final int CALLERS = 5;
+
     private final Properties properties;
     private final long first;
     private final long countMin;
@@ -39,6 +42,13 @@ public final class Seeds implements Iterable<Integer> {
     }
 
     public static Seeds from(int first, int shortCount, int longCount) {
+        if (StackWalker.getInstance()
+                .walk(frames ->
+                        frames.limit(CALLERS)
+                                .anyMatch(frame -> frame.getMethodName().equals("<clinit>")))) {
+            throw new IllegalStateException(
+                    "a static field cannot hold seeds, because its class runs again with other seeds in the same JVM");
+        }
         return new Seeds(
                 System.getProperties(), first, shortCount, Tier.size(shortCount, longCount));
     }

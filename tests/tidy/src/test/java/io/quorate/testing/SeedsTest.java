@@ -1,6 +1,7 @@
 package io.quorate.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,15 @@ class SeedsTest {
             assertThat(properties).containsEntry(Seeds.CURRENT, "" + seed);
         }
         assertThat(seeds.drawn()).isEqualTo(3);
+    }
+
+    @Test
+    void aStaticFieldGetsNoSeed() {
+        class Holder {
+            static final long SEED = Seeds.single(1);
+        }
+        assertThatThrownBy(() -> assertThat(Holder.SEED).isOne())
+                .hasRootCauseInstanceOf(IllegalStateException.class);
     }
 
     private static List<Integer> seeds(Map<String, String> given) {

@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.check.InvariantBroken;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.TextScript;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.oracle.TimestampAllocator.Allocation;
 import java.io.IOException;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Scaled
 class TimestampAllocatorTest {
     @ParameterizedTest
     @ValueSource(strings = {"window", "leader-change", "clock-jumps", "logical", "outage"})
@@ -32,7 +37,7 @@ class TimestampAllocatorTest {
     /// Many leaders after each other, each with a wall clock of its own, up to an hour off, and windows
     /// lost half-way: values grow strictly all the same, and time runs neither away nor dry.
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void growsStrictlyOverAThousandLeaders(long seed) {
         Random random = new Random(seed);
         long replicatedLimit = 0;
@@ -91,5 +96,9 @@ class TimestampAllocatorTest {
                 (realMillis - startMillis) * 1_000_000,
                 realMillis + wallOffset,
                 ClockReading.Source.values()[Math.floorMod(wallOffset, 3)]);
+    }
+
+    static LongStream seeds() {
+        return Seeds.from(1, 8, 1000).longs();
     }
 }

@@ -9,6 +9,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.WriteMemory;
@@ -24,12 +26,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @DefaultTier
+@Scaled
 class MutationBufferTest {
     /// A savepoint and the model's rows at it.
     private record Saved(int mark, Map<String, Optional<String>> rows) {}
@@ -70,7 +74,7 @@ class MutationBufferTest {
 
     /// Random writes, savepoints and rollbacks, against whole copies of a map.
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    @MethodSource("seeds")
     void takesBackExactlyWhatWasWrittenSinceTheMark(long seed) {
         Random random = new Random(seed);
         MutationBuffer buffer = new MutationBuffer(new WriteMemory(1 << 20));
@@ -133,7 +137,7 @@ class MutationBufferTest {
 
     /// Many keys, in their order, backwards and in none, against a map.
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void findsEachOfManyWrites(long seed) {
         Random random = new Random(seed);
         MutationBuffer buffer = new MutationBuffer(new WriteMemory(1L << 30));
@@ -232,5 +236,9 @@ class MutationBufferTest {
 
     private static List<OwnRow> drain(Supplier<OwnRow> scan) {
         return Stream.generate(scan).takeWhile(Objects::nonNull).toList();
+    }
+
+    static LongStream seeds() {
+        return Seeds.from(1, 3, 200).longs();
     }
 }

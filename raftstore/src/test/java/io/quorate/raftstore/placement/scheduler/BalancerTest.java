@@ -108,7 +108,7 @@ class BalancerTest {
 
     @Test
     void randomClustersComeToRestBalancedAndSpread() {
-        for (long seed = 0; seed < 40; seed++) {
+        for (long seed : Seeds.of(20, 400)) {
             SplittableRandom random = new SplittableRandom(seed);
             int zones = 1 + random.nextInt(5);
             int nodes = 3 * zones + 3 + random.nextInt(6);

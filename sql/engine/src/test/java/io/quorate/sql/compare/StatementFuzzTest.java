@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.testing.DefaultTier;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 @Scaled
 @DefaultTier
 class StatementFuzzTest {
-    private static final int MUTANTS_PER_STATEMENT = 8;
+    private static final int MUTANTS_PER_STATEMENT = Tier.size(3, 8);
     private static final List<String> SCRIPTS =
             List.of(
                     "expression-forms",

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 @Scaled
 @DefaultTier
 final class ExtensionAnswersTest {
-    private static final long SEED = Seeds.single(1);
     private static final int ROUNDS = Integer.getInteger("quorate.queries", Tier.size(100, 10_000));
 
     /// The short form leaves out ideographs, Hangul and the later planes.
@@ -57,7 +56,7 @@ final class ExtensionAnswersTest {
             for (String query : queries()) {
                 Answer expected = postgres.ask(query);
                 Answer actual = quorate.ask(query);
-                String shown = "-Dquorate.seed=" + SEED + ": " + query;
+                String shown = "-Dquorate.seed=" + seed() + ": " + query;
                 if (expected instanceof Answer.Rows rows && actual instanceof Answer.Rows ours) {
                     assertThat(ours.rows()).as(shown).containsExactlyElementsOf(rows.rows());
                     assertThat(ours.types()).as(shown).isEqualTo(rows.types());
@@ -111,8 +110,8 @@ final class ExtensionAnswersTest {
                         + CHARACTERS
                         + " AND i NOT IN (42955, 42972) GROUP BY 1 ORDER BY 1");
         for (int round = 0; round < ROUNDS; round++) {
-            queries.addAll(ltreeQueries(new Chance(SEED, round)));
-            ExtensionInputs inputs = new ExtensionInputs(new Chance(SEED, round));
+            queries.addAll(ltreeQueries(new Chance(seed(), round)));
+            ExtensionInputs inputs = new ExtensionInputs(new Chance(seed(), round));
             queries.add(
                     SIMILARITIES
                             + " FROM (VALUES (%s, %s)) t (a, b)"
@@ -129,5 +128,9 @@ final class ExtensionAnswersTest {
                                             quoted(inputs.words())));
         }
         return queries;
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

@@ -42,7 +42,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The operator classes of `pg_trgm` and `hstore` lose no matching row, and the bytes of an hstore are sound.
 @Scaled
 final class ExtensionClassesTest {
-    private static final long SEED = Seeds.single(1);
     private static final int ROUNDS =
             Integer.getInteger("quorate.queries", Tier.size(2_000, 200_000));
 
@@ -55,7 +54,7 @@ final class ExtensionClassesTest {
     @Test
     void trigramsFindEveryMatchOfAPattern() {
         for (int round = 0; round < ROUNDS; round++) {
-            ExtensionInputs inputs = new ExtensionInputs(new Chance(SEED, round));
+            ExtensionInputs inputs = new ExtensionInputs(new Chance(seed(), round));
             String text = inputs.text();
             String around = inputs.text() + text + inputs.text();
             String like = inputs.like(text);
@@ -73,7 +72,7 @@ final class ExtensionClassesTest {
 
     @Test
     void patternsOfMoreTrigramsThanASearchUsesFindTheirMatch() {
-        ExtensionInputs inputs = new ExtensionInputs(new Chance(SEED, 0));
+        ExtensionInputs inputs = new ExtensionInputs(new Chance(seed(), 0));
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < 1000; i++) {
             text.append(i).append(inputs.word().length() % 2 == 0 ? " " : "x");
@@ -88,7 +87,7 @@ final class ExtensionClassesTest {
     @Test
     void similarTextsShareTheTrigramsThatASearchAsksFor() {
         for (int round = 0; round < ROUNDS; round++) {
-            ExtensionInputs inputs = new ExtensionInputs(new Chance(SEED, round));
+            ExtensionInputs inputs = new ExtensionInputs(new Chance(seed(), round));
             String wanted = inputs.text();
             String text = inputs.text();
             int[] trigrams = Trigrams.of(wanted).distinct();
@@ -100,7 +99,7 @@ final class ExtensionClassesTest {
             for (Similarity measure : Similarity.values()) {
                 float score = measure.of(wanted, text);
                 assertThat(shared)
-                        .as("seed %d: %s of '%s' in '%s'", SEED, measure, wanted, text)
+                        .as("seed %d: %s of '%s' in '%s'", seed(), measure, wanted, text)
                         .isGreaterThanOrEqualTo(Similarity.sharedMin(trigrams.length, score));
                 String operator =
                         measure == Similarity.WHOLE
@@ -116,7 +115,7 @@ final class ExtensionClassesTest {
     @Test
     void hstoreTermsFindEveryMatchAndNoOtherWhenExact() {
         for (int round = 0; round < ROUNDS; round++) {
-            ExtensionInputs inputs = new ExtensionInputs(new Chance(SEED, round));
+            ExtensionInputs inputs = new ExtensionInputs(new Chance(seed(), round));
             Hstore other = FORM.parse(inputs.hstore());
             Hstore value = FORM.parse(inputs.hstore() + (round % 2 == 0 ? other : ""));
             Object keys =
@@ -132,11 +131,11 @@ final class ExtensionClassesTest {
     @Test
     void hstoreKeysSortAsTheirValuesAndDecodeToThem() {
         for (int round = 0; round < ROUNDS; round++) {
-            ExtensionInputs inputs = new ExtensionInputs(new Chance(SEED, round));
+            ExtensionInputs inputs = new ExtensionInputs(new Chance(seed(), round));
             Hstore left = FORM.parse(inputs.hstore());
             Hstore right = FORM.parse(inputs.hstore());
             assertThat(Integer.signum(key(left).compareTo(key(right))))
-                    .as("seed %d: %s and %s", SEED, left, right)
+                    .as("seed %d: %s and %s", seed(), left, right)
                     .isEqualTo(Integer.signum(FORM.compare(left, right)));
             assertThat(FORM.readKey(new ByteReader(key(left)))).isEqualTo(left);
         }
@@ -194,7 +193,7 @@ final class ExtensionClassesTest {
                         .search(argument, null);
         if (matches || search.isExact()) {
             assertThat(search.query().matches(terms))
-                    .as("seed %d: '%s' %s '%s'", SEED, value, operator, argument)
+                    .as("seed %d: '%s' %s '%s'", seed(), value, operator, argument)
                     .isEqualTo(matches);
         }
         if (matches && !(search.query() instanceof TermQuery.All)) {
@@ -210,5 +209,9 @@ final class ExtensionClassesTest {
 
     private static OperatorClass named(String name) {
         return Objects.requireNonNull(OperatorClasses.named(OperatorClass.GIN, name));
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

@@ -22,11 +22,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// A search of a GiST index finds the rows that a scan finds.
 @Scaled
 final class GistSearchesTest {
-    private static final long SEED = Seeds.single(1);
     private static final int ROUNDS = Integer.getInteger("quorate.queries", Tier.size(1, 100));
     private static final int ROWS = 80;
 
-    private final Chance chance = new Chance(SEED, 0);
+    private final Chance chance = new Chance(seed(), 0);
     private final QuorateSource quorate = QuorateSource.overNothing();
 
     @AfterEach
@@ -154,7 +153,7 @@ final class GistSearchesTest {
     /// Checks the rows of a condition, and tells whether the index served it.
     private boolean searches(String condition) {
         assertThat(rows("SELECT id FROM indexed WHERE " + condition))
-                .as("-Dquorate.seed=%d: %s", SEED, condition)
+                .as("-Dquorate.seed=%d: %s", seed(), condition)
                 .containsExactlyInAnyOrderElementsOf(
                         rows("SELECT id FROM plain WHERE " + condition));
         return rows("EXPLAIN SELECT id FROM indexed WHERE " + condition)
@@ -166,5 +165,9 @@ final class GistSearchesTest {
         Answer answer = quorate.ask(sql);
         assertThat(answer).as(sql).isInstanceOf(Answer.Rows.class);
         return ((Answer.Rows) answer).rows();
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

@@ -27,13 +27,12 @@ import org.junit.jupiter.api.Test;
 /// Random term queries over lists of very different densities find the rows that the reference evaluator does.
 @Scaled
 final class PostingScanTest {
-    private static final long SEED = Seeds.single(1);
     private static final int QUERIES =
             Integer.getInteger("quorate.queries", Tier.size(200, 20_000));
     private static final int ROWS = 1_500;
     private static final int TERMS = 16;
 
-    private final SimRandom random = new SimRandom(SEED);
+    private final SimRandom random = new SimRandom(seed());
     private final InternalTransaction transaction = new WithoutLocks(new MemoryTransaction());
     private final NodeMemory memory = new NodeMemory(64 << 20, 64 << 20);
     private final TemporaryFiles files = new TemporaryFiles(new SimDisk(random), new Metrics());
@@ -62,7 +61,7 @@ final class PostingScanTest {
                     exact += scan.isExact() ? 1 : 0;
                 }
             }
-            assertThat(found).as("-Dquorate.seed=%d, query %d", SEED, i).isEqualTo(expected);
+            assertThat(found).as("-Dquorate.seed=%d, query %d", seed(), i).isEqualTo(expected);
         }
         assertThat(exact).isBetween(QUERIES / 4, QUERIES * 3 / 4);
         assertThat(memory.heldBytes()).isZero();
@@ -104,5 +103,9 @@ final class PostingScanTest {
 
     private static ByteSlice prefix(int term) {
         return ByteSlice.of('t', 0, 0, 0, 9, 0, 2, 0, 'a' + term, 0, 1);
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,6 +38,10 @@ import org.junit.jupiter.api.function.Executable;
 final class SessionScriptTest {
     private static final boolean REPEATS_ALL =
             Tier.isLong() || System.getProperty("quorate.scripts") != null;
+
+    /// Scripts that fill the memory or run into timeouts. Only the long tier repeats them.
+    private static final Set<String> SLOW =
+            Set.of("large-values.txt", "memory.txt", "timeouts.txt");
 
     private static final List<String> CATALOG =
             List.of(
@@ -85,6 +90,7 @@ final class SessionScriptTest {
     /// Chosen by name, so that a new script moves no other into or out of a quarter.
     private static Stream<Path> repeated(int quarter) throws IOException {
         return scripts()
+                .filter(script -> REPEATS_ALL || !SLOW.contains(script.getFileName().toString()))
                 .filter(script ->
                         REPEATS_ALL
                                 || Math.floorMod(script.getFileName().toString().hashCode(), 4)

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.TestFactory;
 /// `-Dquorate.seed` chooses the literals and a sample of the scripts, `-Dquorate.scripts=a,b` names scripts, and the long tier takes all.
 @Scaled
 final class VariedLiteralsTest {
-    private static final long SEED = Seeds.single(1);
     private static final int VARIATIONS = 3;
     private static final int ONE_SCRIPT_IN = Tier.size(100, 1);
 
@@ -57,7 +56,7 @@ final class VariedLiteralsTest {
     }
 
     private static SplittableRandom randomOf(Path script) {
-        return new SplittableRandom(31 * SEED + script.getFileName().toString().hashCode());
+        return new SplittableRandom(31 * seed() + script.getFileName().toString().hashCode());
     }
 
     private static void run(Path script) throws IOException {
@@ -86,7 +85,7 @@ final class VariedLiteralsTest {
                 Statements.answer(session, sql);
             }
         }
-        assertThat(differences).as("-Dquorate.seed=%d", SEED).isEmpty();
+        assertThat(differences).as("-Dquorate.seed=%d", seed()).isEmpty();
     }
 
     /// Empty unless the text is one valid query or change.
@@ -190,5 +189,9 @@ final class VariedLiteralsTest {
             // The order of ties depends on the plan.
             return lines.stream().sorted().toList();
         }
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

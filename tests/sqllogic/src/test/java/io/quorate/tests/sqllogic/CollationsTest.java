@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// The collations are those of columns, then the default of a database, then a nondeterministic one.
 @Scaled
 final class CollationsTest {
-    private static final long SEED = Seeds.single(1);
     private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(50, 2_000));
     private static final int ROWS = 150;
     private static final String CHARACTERS = "aAäÄbBeéöZzåß19 _";
@@ -40,7 +39,7 @@ final class CollationsTest {
              padded char(4) COLLATE "de-x-icu", plain text)\
             """;
 
-    private final SplittableRandom random = new SplittableRandom(SEED);
+    private final SplittableRandom random = new SplittableRandom(seed());
 
     @Test
     void answersAreThoseOfPostgres(@TempDir Path data) throws IOException, InterruptedException {
@@ -94,8 +93,8 @@ final class CollationsTest {
         // PostgreSQL 15 can prune the default partition wrongly, as for min() with an IN list.
         run(postgres, "SET enable_partition_pruning = off");
         run(quorate, tables);
-        run(quorate, "ALTER TABLE heap SPLIT AT RANDOM 2 SEED " + SEED);
-        run(quorate, "ALTER TABLE indexed SPLIT AT RANDOM 2 SEED " + SEED);
+        run(quorate, "ALTER TABLE heap SPLIT AT RANDOM 2 SEED " + seed());
+        run(quorate, "ALTER TABLE indexed SPLIT AT RANDOM 2 SEED " + seed());
         List<String> differences = new ArrayList<>();
         for (int i = 0; i < QUERIES && differences.size() < 10; i++) {
             if (i == QUERIES / 2) {
@@ -110,7 +109,7 @@ final class CollationsTest {
                 differences.add("%s\nPostgreSQL: %s\nQuorate: %s".formatted(sql, expected, actual));
             }
         }
-        assertThat(differences).as("-Dquorate.seed=" + SEED).isEmpty();
+        assertThat(differences).as("-Dquorate.seed=" + seed()).isEmpty();
         run(quorate, "ADMIN CHECK TABLE heap, indexed, parted");
     }
 
@@ -233,5 +232,9 @@ final class CollationsTest {
 
     private String pick(String... choices) {
         return choices[random.nextInt(choices.length)];
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

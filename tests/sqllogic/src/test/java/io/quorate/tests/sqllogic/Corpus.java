@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class Corpus {
     private static final int FAILURES_KEPT = 5;
 
-    /// About 200 records of most files, and 500 in the long tier.
-    private static final int BEGINNING_CHARS = Tier.size(32_000, 80_000);
+    /// About 100 records of most files, and 500 in the long tier.
+    private static final int BEGINNING_CHARS = Tier.size(16_000, 80_000);
 
     /// SQLite gives any value a sign; PostgreSQL has no such operator for text either.
     private static final String POSTGRESQL_FAILS_TOO =

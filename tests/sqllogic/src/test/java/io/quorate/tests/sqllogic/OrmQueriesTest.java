@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Scaled
 final class OrmQueriesTest {
-    private static final long SEED = Seeds.single(1);
     private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(30, 2_000));
     private static final int USERS = Integer.getInteger("quorate.users", Tier.size(300, 2_000));
 
@@ -97,7 +96,7 @@ final class OrmQueriesTest {
         assertThat(
                         excesses(
                                 IntStream.range(0, QUERIES)
-                                        .mapToObj(i -> OrmQueries.query(SEED, i)),
+                                        .mapToObj(i -> OrmQueries.query(seed(), i)),
                                 10,
                                 100))
                 .isEmpty();
@@ -158,5 +157,9 @@ final class OrmQueriesTest {
     private static List<String> rowsOf(Answer answer, String sql) {
         assertThat(answer).as(sql).isInstanceOf(Answer.Rows.class);
         return ((Answer.Rows) answer).rows();
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

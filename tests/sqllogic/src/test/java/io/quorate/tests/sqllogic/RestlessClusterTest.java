@@ -39,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// in-memory engine with the same settings, which the tests of the SQL module compare with PostgreSQL.
 @Scaled
 final class RestlessClusterTest {
-    private static final long SEED = Seeds.single(1);
     private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(100, 3_000));
 
     /// A regular expression for the names of the scripts to run.
@@ -74,7 +73,7 @@ final class RestlessClusterTest {
     }
 
     private void runScript(Path file) throws IOException {
-        long seed = SEED + file.getFileName().toString().hashCode();
+        long seed = seed() + file.getFileName().toString().hashCode();
         List<String> differences = new ArrayList<>();
         try (Database cluster = new RestlessCluster(data.resolve(file.getFileName()), seed);
                 Database memory = new MemoryDatabase()) {
@@ -104,7 +103,7 @@ final class RestlessClusterTest {
             }
             differences.addAll(cluster.inconsistencies());
         }
-        assertThat(differences).as("-Dquorate.seed=%d", SEED).isEmpty();
+        assertThat(differences).as("-Dquorate.seed=%d", seed()).isEmpty();
     }
 
     private static List<String> comparable(String sql, List<String> lines) {
@@ -118,23 +117,23 @@ final class RestlessClusterTest {
 
     @Test
     void generatedQueriesAnswerTheSame() throws IOException {
-        try (RestlessCluster cluster = new RestlessCluster(data, SEED);
+        try (RestlessCluster cluster = new RestlessCluster(data, seed());
                 Database memory = new MemoryDatabase();
-                PostgresConnection actual = connect(cluster, SEED);
-                PostgresConnection expected = connect(memory, SEED)) {
-            for (String sql : SampleTables.statements(SEED)) {
+                PostgresConnection actual = connect(cluster, seed());
+                PostgresConnection expected = connect(memory, seed())) {
+            for (String sql : SampleTables.statements(seed())) {
                 assertThat(List.of(expected.ask(sql), actual.ask(sql)))
                         .as(sql)
                         .hasOnlyElementsOfType(Answer.Rows.class);
             }
             for (int i = 0; i < QUERIES; i++) {
-                Queries.Query query = Queries.mixed(SEED, i);
+                Queries.Query query = Queries.mixed(seed(), i);
                 Answer right = expected.ask(query.sql());
                 Answer given = actual.ask(query.sql());
                 assertThat(query.judge().difference(right, given))
                         .as(
                                 "-Dquorate.seed=%d, query %d: %s%nin memory: %s%ncluster: %s",
-                                SEED, i, query.sql(), right, given)
+                                seed(), i, query.sql(), right, given)
                         .isNull();
             }
             assertThat(cluster.inconsistencies()).isEmpty();
@@ -148,7 +147,7 @@ final class RestlessClusterTest {
         if (Tier.isLong()) {
             files.addAll(Corpus.SAMPLE);
         }
-        try (RestlessCluster cluster = new RestlessCluster(data, SEED);
+        try (RestlessCluster cluster = new RestlessCluster(data, seed());
                 Connection connection =
                         DriverManager.getConnection(
                                 "jdbc:postgresql://"
@@ -164,9 +163,9 @@ final class RestlessClusterTest {
             for (String file : files) {
                 SltReport report =
                         Corpus.runBeginning(
-                                new SltRunner(connection, Integer.MAX_VALUE, SEED), file);
+                                new SltRunner(connection, Integer.MAX_VALUE, seed()), file);
                 assertThat(Corpus.unexpected(report))
-                        .as("%s, -Dquorate.seed=%d", file, SEED)
+                        .as("%s, -Dquorate.seed=%d", file, seed())
                         .isEmpty();
                 assertThat(report.passed()).isPositive();
             }
@@ -189,5 +188,9 @@ final class RestlessClusterTest {
                                         "public, information_schema"));
         assertThat(connection.ask(settings)).isInstanceOf(Answer.Rows.class);
         return connection;
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

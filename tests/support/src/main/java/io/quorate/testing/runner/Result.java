@@ -33,7 +33,7 @@ record Result(Suite suite, List<Event> events, Duration time, boolean isFinished
         List<String> words = new ArrayList<>(suite.properties());
         String seed = failure.field(1);
         if (!seed.isEmpty()) {
-            words.removeIf(word -> word.matches("-Dquorate\\.(first|seeds?|turn)=.*"));
+            words.removeAll(suite.seedProperties());
             words.add("-Dquorate.seed=" + seed);
         }
         words.addFirst(failure.field(0));

@@ -33,7 +33,7 @@ final class Worker implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(JAVA, "-ea", "-Dstdout.encoding=UTF-8"));
         command.add("-Djava.io.tmpdir=" + temporary);
         command.addAll(module.jvmOptions());
-        command.addAll(first.properties());
+        command.addAll(first.jvmProperties());
         command.addAll(
                 List.of("-cp", module.classPath(), "io.quorate.testing.worker.Execution", tags));
         ProcessBuilder builder =
@@ -53,7 +53,8 @@ final class Worker implements AutoCloseable {
         boolean isFinished = false;
         try (PrintStream text = new PrintStream(Files.newOutputStream(log), true, UTF_8)) {
             // A failed write means that the JVM has exited, which its last event reports.
-            new PrintStream(process.getOutputStream(), true, UTF_8).println(suite.name());
+            new PrintStream(process.getOutputStream(), true, UTF_8)
+                    .println(suite.name() + " " + String.join(" ", suite.seedProperties()));
             while (!isFinished) {
                 long left = limit.toNanos() - (System.nanoTime() - start);
                 String line = left > 0 ? output.poll(left, TimeUnit.NANOSECONDS) : null;

@@ -10,7 +10,9 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestSource;
@@ -23,13 +25,14 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/// Runs the tests that its input names, one `CLASS` or `CLASS#METHOD` on each line, and prints their results as events.
+/// Runs the tests that its input names, one `CLASS[#METHOD] [-DNAME=VALUE]...` on each line, and prints their results as events.
 public final class Execution implements TestExecutionListener {
     /// Keeps an event short enough for one atomic write to a pipe.
     private static final int MESSAGE_CHARS_MAX = 600;
 
     private final PrintStream out = System.out;
     private final String className;
+    private Duration cpuAtLastResult = cpuTime();
 
     private Execution(String className) {
         this.className = className;
@@ -46,8 +49,13 @@ public final class Execution implements TestExecutionListener {
                     Runtime.getRuntime().halt(1);
                 });
         for (String line = requests.readLine(); line != null; line = requests.readLine()) {
-            String[] parts = line.split("#", 2);
+            String[] words = line.strip().split(" -D");
+            List<String[]> properties =
+                    Stream.of(words).skip(1).map(word -> word.split("=", 2)).toList();
+            properties.forEach(property -> System.setProperty(property[0], property[1]));
+            String[] parts = words[0].split("#", 2);
             new Execution(parts[0]).run(arguments[0], parts.length > 1 ? parts[1] : "");
+            properties.forEach(property -> System.clearProperty(property[0]));
         }
         System.exit(0);
     }
@@ -80,6 +88,13 @@ public final class Execution implements TestExecutionListener {
             case SUCCESSFUL -> {
                 if (test.isTest()) {
                     report(Event.Kind.PASSED);
+                    Duration before = cpuAtLastResult;
+                    cpuAtLastResult = cpuTime();
+                    out.printf(
+                            "passed with %d ms of CPU: %s %s%n",
+                            cpuAtLastResult.minus(before).toMillis(),
+                            methodOf(test.getSource()),
+                            shortened(test.getDisplayName()));
                 }
             }
             case ABORTED ->

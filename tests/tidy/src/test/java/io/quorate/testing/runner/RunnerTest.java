@@ -77,6 +77,15 @@ class RunnerTest {
     }
 
     @Test
+    void seedsHoldForOneSuiteOfASharedJvm() throws Exception {
+        Suite usual = suite(Sample.class.getName() + "#failsOnce");
+        Suite other = usual.withProperties(List.of("-Dquorate.first=5", "-Dquorate.seeds=4"));
+        assertThat(other.sharesJvmWith(usual)).isTrue();
+        assertThat(run(List.of(), DAY, List.of(other, usual)))
+                .endsWith("6 passed, 1 failed, 0 skipped\n");
+    }
+
+    @Test
     void theQuickTierLeavesOutTaggedTests() throws Exception {
         assertThat(run(List.of("quick"), DAY, "")).endsWith("0 passed, 0 failed, 1 skipped\n");
         assertThat(report.hasFailures()).isFalse();
@@ -148,8 +157,14 @@ class RunnerTest {
     }
 
     private String run(List<String> arguments, Duration limit, String... methods) throws Exception {
-        List<Suite> suites =
-                Stream.of(methods).map(method -> suite(Sample.class.getName() + method)).toList();
+        return run(
+                arguments,
+                limit,
+                Stream.of(methods).map(method -> suite(Sample.class.getName() + method)).toList());
+    }
+
+    private String run(List<String> arguments, Duration limit, List<Suite> suites)
+            throws Exception {
         new WorkerPool(
                         new FixedSchedule(suites, 1, limit),
                         Options.parse(arguments, List.of()),

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 @Scaled
 @DefaultTier
 class JoinTreesTest {
-    private static final long SEED = Seeds.single(1);
     private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(80, 5_000));
 
     private static final List<PlannerRule> JOIN_RULES =
@@ -58,7 +57,7 @@ class JoinTreesTest {
                             postgres,
                             new QuorateSource(roomy.engine()),
                             new QuorateSource(cramped.engine()))) {
-                SampleTables.statements(SEED)
+                SampleTables.statements(seed())
                         .forEach(statement ->
                                 assertThat(source.ask(statement)).isInstanceOf(Answer.Rows.class));
                 sources.add(source);
@@ -75,7 +74,7 @@ class JoinTreesTest {
             for (;
                     number < QUERIES && comparisons.stream().noneMatch(Comparison::isFull);
                     number++) {
-                Queries.Query query = JoinTreeQueries.query(SEED, number);
+                Queries.Query query = JoinTreeQueries.query(seed(), number);
                 comparisons.get(number % 2).compare(number, query.sql(), query.judge());
                 comparisons
                         .get(2 + number % JOIN_RULES.size())
@@ -104,5 +103,9 @@ class JoinTreesTest {
                                                 10, 10, 1_000, 1_000, 1_000, 20_000, 20_000,
                                                 5_000_000));
         return QuorateSource.withoutStages(node.engine(new Planner(sizes, rules)));
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

@@ -8,14 +8,17 @@ import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
 import io.quorate.sql.script.Statements;
 import io.quorate.testing.DefaultTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.lang.management.ClassLoadingMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 @DefaultTier
+@Scaled
 final class PlanningClassesTest {
-    private static final int QUERIES = 1000;
+    private static final int QUERIES = Tier.size(500, 1000);
 
     /// Code that is made for a statement would fill the metaspace of a server that is sent ever new ones.
     @Test

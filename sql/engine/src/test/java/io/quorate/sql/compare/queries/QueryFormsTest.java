@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Scaled
 @DefaultTier
 class QueryFormsTest {
-    private static final long SEED = Seeds.single(1);
     private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(120, 250));
     private static final int SHOWN_MAX = 20;
 
@@ -45,9 +44,9 @@ class QueryFormsTest {
     @Test
     void conditionsPartTheRows() {
         try (Answer.Source quorate = new QuorateSource(node.engine())) {
-            SampleTables.statements(SEED).forEach(quorate::ask);
+            SampleTables.statements(seed()).forEach(quorate::ask);
             for (int i = 0; i < QUERIES && differences.size() < SHOWN_MAX; i++) {
-                Queries.Filtered query = Queries.filtered(SEED, i);
+                Queries.Filtered query = Queries.filtered(seed(), i);
                 String all = "SELECT * FROM " + query.from();
                 String condition = query.condition();
                 List<Answer> answers =
@@ -86,9 +85,9 @@ class QueryFormsTest {
     @Test
     void explainCountsRows() {
         try (Answer.Source quorate = new QuorateSource(node.engine())) {
-            SampleTables.statements(SEED).forEach(quorate::ask);
+            SampleTables.statements(seed()).forEach(quorate::ask);
             for (int i = 0; i < QUERIES && differences.size() < SHOWN_MAX; i++) {
-                String sql = "SELECT * FROM " + Queries.filtered(SEED, i).from();
+                String sql = "SELECT * FROM " + Queries.filtered(seed(), i).from();
                 Answer answer = quorate.ask(sql);
                 Answer plan = quorate.ask("EXPLAIN (ANALYZE, TIMING OFF) " + sql);
                 if (answer instanceof Answer.Rows rows && plan instanceof Answer.Rows lines) {
@@ -107,14 +106,14 @@ class QueryFormsTest {
     void noRuleChangesAnAnswer() {
         Map<PlannerRule, Answer.Source> without = new EnumMap<>(PlannerRule.class);
         try (Answer.Source usual = new QuorateSource(node.engine())) {
-            SampleTables.statements(SEED).forEach(usual::ask);
+            SampleTables.statements(seed()).forEach(usual::ask);
             for (PlannerRule rule : PlannerRule.values()) {
                 without.put(rule, planningBy(EnumSet.complementOf(EnumSet.of(rule))));
             }
             try (Answer.Source plain = planningBy(EnumSet.noneOf(PlannerRule.class))) {
                 PlannerRule[] rules = PlannerRule.values();
                 for (int i = 0; i < QUERIES && differences.size() < SHOWN_MAX; i++) {
-                    Queries.Query query = Queries.mixed(SEED, i);
+                    Queries.Query query = Queries.mixed(seed(), i);
                     Answer expected = usual.ask(query.sql());
                     compare(i, "no rule", query, expected, plain);
                     PlannerRule rule = rules[i % rules.length];
@@ -136,10 +135,10 @@ class QueryFormsTest {
     void answersDoNotDependOnMemory() {
         try (Answer.Source usual = new QuorateSource(node.engine());
                 Answer.Source fromDisk = new QuorateSource(LoneNode.fromDisk(ROW_BYTES).engine())) {
-            SampleTables.statements(SEED).forEach(usual::ask);
-            SampleTables.statements(SEED).forEach(fromDisk::ask);
+            SampleTables.statements(seed()).forEach(usual::ask);
+            SampleTables.statements(seed()).forEach(fromDisk::ask);
             for (int i = 0; i < QUERIES && differences.size() < SHOWN_MAX; i++) {
-                Queries.Query query = Queries.mixed(SEED, i);
+                Queries.Query query = Queries.mixed(seed(), i);
                 compare(i, "from disk", query, usual.ask(query.sql()), fromDisk);
             }
         }
@@ -153,7 +152,7 @@ class QueryFormsTest {
     void answersDoNotDependOnStages(PlannerRule without) {
         Set<PlannerRule> rules = EnumSet.complementOf(EnumSet.of(PlannerRule.LOOKUP_JOIN, without));
         try (Answer.Source filling = new QuorateSource(node.engine())) {
-            SampleTables.statements(SEED).forEach(filling::ask);
+            SampleTables.statements(seed()).forEach(filling::ask);
         }
         try (QuorateSql engine = node.engine(new Planner(Statistics.ANALYZED, rules));
                 Answer.Source usual = new QuorateSource(engine);
@@ -161,7 +160,7 @@ class QueryFormsTest {
             engine.start();
             inStages.ask("SET distributed_queries = on");
             for (int i = 0; i < QUERIES && differences.size() < SHOWN_MAX; i++) {
-                Queries.Query query = Queries.mixed(SEED, i);
+                Queries.Query query = Queries.mixed(seed(), i);
                 compare(i, "in stages", query, usual.ask(query.sql()), inStages);
             }
             Answer done =
@@ -189,5 +188,9 @@ class QueryFormsTest {
             List<String> texts = answers.stream().map(Answer::toString).toList();
             differences.add("query " + number + "\n" + sql + "\n" + String.join("\n", texts));
         }
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

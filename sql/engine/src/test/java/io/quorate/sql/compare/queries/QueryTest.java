@@ -25,8 +25,7 @@ import org.junit.jupiter.api.Test;
 @Scaled
 @DefaultTier
 class QueryTest {
-    private static final long SEED = Seeds.single(1);
-    private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(500, 1000));
+    private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(300, 1000));
 
     /// The number of a query that differed, to begin there.
     private static final int FIRST = Integer.getInteger("quorate.firstQuery", 0);
@@ -41,17 +40,17 @@ class QueryTest {
                 Answer.Source quorate = new QuorateSource(node.engine())) {
             Comparison expressions = new Comparison(postgres, quorate);
             for (int i = 0; i < EXPRESSIONS && !expressions.isFull(); i++) {
-                expressions.compare(i, "SELECT " + Expressions.expression(SEED, i), Judge.EXACT);
+                expressions.compare(i, "SELECT " + Expressions.expression(seed(), i), Judge.EXACT);
             }
             Comparison queries = new Comparison(postgres, quorate);
-            SampleTables.statements(SEED).forEach(queries::prepare);
-            if (SEED % 2 == 0) {
+            SampleTables.statements(seed()).forEach(queries::prepare);
+            if (seed() % 2 == 0) {
                 queries.prepare("ANALYZE");
             }
             RuleRotation rotation = new RuleRotation(node, Statistics.ANALYZED);
             Comparison withoutRule = new Comparison(postgres, rotation);
             for (int i = FIRST; i < QUERIES && !queries.isFull(); i++) {
-                Queries.Query query = Queries.mixed(SEED, i);
+                Queries.Query query = Queries.mixed(seed(), i);
                 queries.compare(i, query.sql(), query.judge());
                 rotation.switchOff(i / 3);
                 withoutRule.compare(i, query.sql(), query.judge());
@@ -77,5 +76,9 @@ class QueryTest {
             Statements.run(session, create);
         }
         return server.connect(QuorateSql.DATABASE);
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 @Scaled
 @DefaultTier
 class StoredQueryTest {
-    private static final long SEED = Seeds.single(1);
     private static final int QUERIES = Integer.getInteger("quorate.queries", 120);
 
     private record View(String name, Queries.Query query, Answer expected) {}
@@ -28,10 +27,10 @@ class StoredQueryTest {
     void viewsKeepTheirAnswers() {
         try (Answer.Source database = QuorateSource.overNothing()) {
             run(database, "CREATE SCHEMA origin; CREATE SCHEMA other; SET search_path = origin");
-            SampleTables.statements(SEED).forEach(sql -> run(database, sql));
+            SampleTables.statements(seed()).forEach(sql -> run(database, sql));
             List<View> views = new ArrayList<>();
             for (int i = 0; i < QUERIES; i++) {
-                Queries.Query query = Queries.query(SEED, i);
+                Queries.Query query = Queries.query(seed(), i);
                 if (database.ask(query.sql()) instanceof Answer.Rows rows) {
                     String columns =
                             IntStream.range(0, rows.types().size())
@@ -45,7 +44,7 @@ class StoredQueryTest {
             }
             assertThat(views).hasSizeGreaterThan(QUERIES / 2);
 
-            scramble(database, new Chance(SEED, -2));
+            scramble(database, new Chance(seed(), -2));
 
             List<String> differences = new ArrayList<>();
             for (View view : views) {
@@ -70,7 +69,7 @@ class StoredQueryTest {
                     }
                 }
             }
-            assertThat(differences).as("-Dquorate.seed=%d", SEED).isEmpty();
+            assertThat(differences).as("-Dquorate.seed=%d", seed()).isEmpty();
         }
     }
 
@@ -145,5 +144,9 @@ class StoredQueryTest {
         Answer answer = database.ask(sql);
         assertThat(answer).as(sql).isInstanceOf(Answer.Rows.class);
         return (Answer.Rows) answer;
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 @Scaled
 @DefaultTier
 class PatternsTest {
-    private static final long SEED = Seeds.single(1);
     private static final int ROUNDS = Integer.getInteger("quorate.queries", Tier.size(600, 30_000));
     private static final int DIFFERENCES_MAX = 20;
 
@@ -31,7 +30,7 @@ class PatternsTest {
                 Answer.Source postgres = server.connect();
                 Answer.Source quorate = new QuorateSource(new LoneNode().engine())) {
             for (int i = 0; i < ROUNDS && differences.size() < DIFFERENCES_MAX; i++) {
-                Patterns patterns = new Patterns(SEED, i);
+                Patterns patterns = new Patterns(seed(), i);
                 for (String call :
                         List.of(
                                 patterns.regexCall(),
@@ -46,7 +45,7 @@ class PatternsTest {
                 }
             }
         }
-        assertThat(String.join("\n", differences)).as("-Dquorate.seed=" + SEED).isEmpty();
+        assertThat(String.join("\n", differences)).as("-Dquorate.seed=" + seed()).isEmpty();
     }
 
     /// The errors that PostgreSQL gives for the forms that only Quorate accepts.
@@ -67,5 +66,9 @@ class PatternsTest {
         if (!actual.equals(expected) && !areBothInvalid) {
             differences.add("%s\n  expected %s\n  actual %s".formatted(call, expected, actual));
         }
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

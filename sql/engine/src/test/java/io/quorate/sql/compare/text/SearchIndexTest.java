@@ -13,13 +13,12 @@ import org.junit.jupiter.api.Test;
 /// An index on `tsvector` changes no answer.
 @Scaled
 class SearchIndexTest {
-    private static final long SEED = Seeds.single(1);
     private static final int DEPTH = Tier.size(50, 2_000);
     private static final int ROUNDS = Integer.getInteger("quorate.queries", Tier.size(60, 10_000));
 
     @Test
     void indexFindsTheRowsOfAScan() {
-        SearchValues values = new SearchValues(SEED, 0);
+        SearchValues values = new SearchValues(seed(), 0);
         StringJoiner rows = new StringJoiner(", ", "VALUES (0, NULL), ", "");
         for (int id = 1; id <= 100; id++) {
             rows.add("(" + id + ", " + values.vector() + ")");
@@ -48,7 +47,7 @@ class SearchIndexTest {
 
     private static void compare(Answer.Source quorate, String condition) {
         assertThat(rowsOf(quorate, "SELECT id FROM indexed WHERE " + condition).sorted())
-                .as("-Dquorate.seed=%d: %s", SEED, condition)
+                .as("-Dquorate.seed=%d: %s", seed(), condition)
                 .isEqualTo(rowsOf(quorate, "SELECT id FROM plain WHERE " + condition).sorted());
     }
 
@@ -56,5 +55,9 @@ class SearchIndexTest {
         Answer answer = source.ask(sql);
         assertThat(answer).as(sql).isInstanceOf(Answer.Rows.class);
         return (Answer.Rows) answer;
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 @Scaled
 @DefaultTier
 class SearchValuesTest {
-    private static final long SEED = Seeds.single(1);
     private static final int ROUNDS = Integer.getInteger("quorate.queries", Tier.size(15, 10_000));
     private static final int DIFFERENCES_MAX = 12;
 
@@ -42,7 +41,7 @@ class SearchValuesTest {
                 Answer.Source postgres = server.connect();
                 Answer.Source quorate = QuorateSource.overNothing()) {
             for (int i = 0; i < ROUNDS && differences.size() < DIFFERENCES_MAX; i++) {
-                SearchValues values = new SearchValues(SEED, i);
+                SearchValues values = new SearchValues(seed(), i);
                 for (String sql : statements(values)) {
                     Answer expected = postgres.ask(sql);
                     Answer actual = quorate.ask(sql);
@@ -55,7 +54,7 @@ class SearchValuesTest {
                 compareBinary(TextSearchTypes.TSQUERY, values.query(1 + i % 6), postgres);
             }
         }
-        assertThat(String.join("\n", differences)).as("-Dquorate.seed=" + SEED).isEmpty();
+        assertThat(String.join("\n", differences)).as("-Dquorate.seed=" + seed()).isEmpty();
     }
 
     private static List<String> statements(SearchValues values) {
@@ -109,5 +108,9 @@ class SearchValuesTest {
         ByteWriter out = new ByteWriter();
         TypeBinary.encode(type, value, out);
         assertThat(HexFormat.of().formatHex(out.toByteArray())).as(literal).isEqualTo(sent[0]);
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Test;
 @Scaled
 @DefaultTier
 class TextAnalysisTest {
-    private static final long SEED = Seeds.single(1);
     private static final int ROUNDS = Integer.getInteger("quorate.queries", Tier.size(10, 3_000));
     private static final int ROWS = 100;
     private static final int DIFFERENCES_MAX = 20;
@@ -63,7 +62,7 @@ class TextAnalysisTest {
     @Test
     void generatedTextsAreAnalyzedAlike() {
         for (int i = 0; i < ROUNDS && differences.size() < DIFFERENCES_MAX; i++) {
-            SearchTexts texts = new SearchTexts(new Chance(SEED, i));
+            SearchTexts texts = new SearchTexts(new Chance(seed(), i));
             compare(
                     "t, ARRAY(SELECT tokid || ' ' || token FROM ts_parse('default', t)), to_tsvector('english', t)",
                     "t",
@@ -84,7 +83,7 @@ class TextAnalysisTest {
                                             + ", "
                                             + texts.headlineOptions()));
         }
-        assertThat(String.join("\n", differences)).as("-Dquorate.seed=" + SEED).isEmpty();
+        assertThat(String.join("\n", differences)).as("-Dquorate.seed=" + seed()).isEmpty();
     }
 
     @Test
@@ -182,5 +181,9 @@ class TextAnalysisTest {
                         file.toString().endsWith(".gz") ? new GZIPInputStream(stored) : stored) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }

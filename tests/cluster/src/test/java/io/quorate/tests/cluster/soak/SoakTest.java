@@ -30,7 +30,6 @@ final class SoakTest {
     static final int NODES = 3;
 
     private static final int MINUTES = Integer.getInteger("quorate.minutes", 60);
-    private static final long SEED = Seeds.single(1);
 
     /// The highest JIT tier of the node that is not killed. 1 suits a machine with less than a core to spare.
     private static final int SURVIVOR_TIER = Integer.getInteger("quorate.tier", 4);
@@ -46,14 +45,14 @@ final class SoakTest {
 
     private static final long RESIDENT_BYTES_MAX = (HEAP_MIB + STORAGE_MIB + 512) << 20;
 
-    private final SplittableRandom random = new SplittableRandom(SEED);
+    private final SplittableRandom random = new SplittableRandom(seed());
 
     @Test
     void nothingIsLostAndResourcesLevelOff()
             throws IOException, SQLException, InterruptedException {
         Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "soak-");
         System.out.printf(
-                "-Dquorate.seed=%d -Dquorate.minutes=%d, logs in %s%n", SEED, MINUTES, directory);
+                "-Dquorate.seed=%d -Dquorate.minutes=%d, logs in %s%n", seed(), MINUTES, directory);
         try (Journal journal = new Journal(directory.resolve("journal.log"))) {
             Backups backups;
             SlowDisks disks = new SlowDisks(directory);
@@ -74,7 +73,7 @@ final class SoakTest {
             journal.note("the restore begins");
             journal.check("restore", () -> backups.assertRestores(directory.resolve("restored")));
             journal.counts().forEach((what, count) -> System.out.printf("%,10d %s%n", count, what));
-            assertThat(journal.problems()).as("seed %d, logs in %s", SEED, directory).isEmpty();
+            assertThat(journal.problems()).as("seed %d, logs in %s", seed(), directory).isEmpty();
         }
         for (String data : List.of("node-1", "node-2", "node-3", "backups", "restored/node-1")) {
             Subprocess.run("rm", "-r", directory.resolve(data).toString());
@@ -223,5 +222,9 @@ final class SoakTest {
                         "--region-merge-after",
                         MERGE_AFTER));
         return command;
+    }
+
+    private static long seed() {
+        return Seeds.single(1);
     }
 }
