@@ -97,6 +97,8 @@
     <!-- Test JVMs live for a minute or two. Without the JIT's top tier they need far less CPU, so modules whose
          tests start no node processes and no parallel seeds run two at a time. tests/sim is the exception. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- For longer runs. The top tier inlines little and takes only the hottest methods, or compiling would cost as much as it saves. -->
+    <test.topTier>-XX:InlineSmallCode=1000 -XX:FreqInlineSize=50 -XX:Tier4InvocationThreshold=20000 -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000</test.topTier>
     <test.forks>1</test.forks>
     <!-- Flags that only Linux has; see the profile named linux. -->
     <test.pages></test.pages>
@@ -375,7 +377,7 @@
       <id>full</id>
       <modules><module>embedded-shaded</module><module>tests/shaded</module></modules>
       <properties><quorate.full>true</quorate.full>
-        <excludedGroups></excludedGroups><test.jit>-XX:TieredStopAtLevel=4</test.jit></properties>
+        <excludedGroups></excludedGroups><test.jit>${test.topTier}</test.jit></properties>
     </profile>
   </profiles>
 </project>

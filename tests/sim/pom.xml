@@ -11,9 +11,8 @@
   <artifactId>quorate-tests-sim</artifactId>
   <description>Whole clusters in the simulator.</description>
 
-  <!-- The same code runs for minutes, so the JIT's top tier pays: it halves the time of a seed.
-       It inlines little and takes only the hottest methods, or compiling would cost as much as it saves. -->
-  <properties><test.jit>-XX:InlineSmallCode=1000 -XX:FreqInlineSize=50 -XX:Tier4InvocationThreshold=20000 -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000</test.jit></properties>
+  <!-- The same code runs for minutes, so the JIT's top tier pays: it halves the time of a seed. -->
+  <properties><test.jit>${test.topTier}</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId><scope>test</scope></dependency>
