@@ -14,6 +14,8 @@
   <properties>
     <!-- Only the flags that a user would give. -->
     <test.jvm>${test.jit} --enable-native-access=ALL-UNNAMED</test.jvm>
+    <!-- Its test is in the long tier, and -Pshaded runs it too. -->
+    <excludedGroups></excludedGroups>
     <netty.version>4.1.128.Final</netty.version>
     <guava.version>16.0.1</guava.version>
     <jackson.version>2.17.2</jackson.version>

@@ -82,7 +82,7 @@ class RegionSnapshotTest {
     @Test
     void aNewStoreTakesTheReplicaOfAnotherOneWhoseDataGoes() {
         NodeId fresh = new NodeId(4);
-        for (long seed = 11; seed <= 13; seed++) {
+        for (long seed : Seeds.from(11, 3, 100)) {
             try (RegionCluster cluster = cluster(seed)) {
                 cluster.awaitRunning(AWAY);
                 Env env = cluster.world().env();
@@ -91,7 +91,7 @@ class RegionSnapshotTest {
                 cluster.add(fresh);
                 cluster.awaitRunning(fresh);
                 change(cluster, MemberChange.addLearner(fresh));
-                cluster.world().runFor(Duration.ofMillis(100 * (seed - 10)));
+                cluster.world().runFor(Duration.ofMillis(100 * (seed % 10)));
                 cluster.losePower(fresh);
                 cluster.restart(fresh);
                 cluster.awaitRunning(fresh);
@@ -118,7 +118,7 @@ class RegionSnapshotTest {
     @Test
     void aNewStoreNeverInstallsARegionOverItsChild() {
         NodeId fresh = new NodeId(4);
-        for (long seed = 31; seed <= 34; seed++) {
+        for (long seed : Seeds.from(31, 4, 100)) {
             try (RegionCluster cluster = cluster(seed)) {
                 cluster.awaitRunning(AWAY);
                 Env env = cluster.world().env();
@@ -128,7 +128,7 @@ class RegionSnapshotTest {
                 cluster.add(fresh);
                 cluster.awaitRunning(fresh);
                 change(cluster, MemberChange.addLearner(fresh));
-                cluster.world().runFor(Duration.ofMillis(1_000 + 300 * (seed - 30)));
+                cluster.world().runFor(Duration.ofMillis(1_000 + 300 * (seed % 10)));
 
                 cluster.world().run(env, () -> split(client));
                 cluster.world().run(env, () -> write(cluster, client, "x", "after the split"));
@@ -178,14 +178,14 @@ class RegionSnapshotTest {
 
     @Test
     void aStoreThatLostItsEngineButNotItsLogIsRebuilt() {
-        for (long seed = 51; seed <= 53; seed++) {
+        for (long seed : Seeds.from(51, 3, 100)) {
             try (RegionCluster cluster = cluster(seed).keepingMembers()) {
                 Env env = cluster.world().env();
                 RegionClient client = new RegionRouter(env, null, () -> RegionCluster.NODES);
                 cluster.awaitRunning(AWAY);
                 cluster.world().run(env, () -> split(client));
                 cluster.world().run(env, () -> write(cluster, client, "before", 6));
-                cluster.world().runFor(Duration.ofSeconds(20 * (seed - 51)));
+                cluster.world().runFor(Duration.ofSeconds(20 * (seed % 3)));
 
                 cluster.loseEngine(cluster.awaitLeader(ByteSlice.utf8("a")));
                 cluster.world().runFor(Duration.ofSeconds(30));

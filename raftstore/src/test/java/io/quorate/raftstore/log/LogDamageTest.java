@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.raft.message.Entry;
 import io.quorate.raftstore.raft.ready.HardState;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// Power cuts at every place.
+@Scaled
 class LogDamageTest {
     private static final String FILE = LogFormat.path(1);
 
@@ -95,7 +98,7 @@ class LogDamageTest {
 
     @Test
     void nothingSyncedIsLostWhereverThePowerOrTheProcessEnds() {
-        for (int seed = 0; seed < 500; seed++) {
+        for (int seed : Seeds.of(500, 20_000)) {
             new PowerCuts(seed).run();
         }
     }

@@ -20,6 +20,8 @@ import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.layout.Converted;
 import io.quorate.region.skip.SkippingSnapshot;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /// Whoever knows that transactions are committed reads the same before their locks are settled as after.
+@Scaled
 class OverlaidScanTest {
     private static final int SEEDS = 2_000;
     private static final int KEYS = 24;
@@ -128,7 +131,7 @@ class OverlaidScanTest {
 
     @Test
     void pagesAreThose() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed : Seeds.of(SEEDS, 10 * SEEDS)) {
             World world = new World(seed);
             int limit = 1 + world.random.nextInt(KEYS);
             assertThat(pages(world.before, limit, false))
@@ -170,7 +173,7 @@ class OverlaidScanTest {
 
     @Test
     void programsAreGivenThose() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed : Seeds.of(SEEDS, 10 * SEEDS)) {
             World world = new World(seed);
             int keysMax = 1 + world.random.nextInt(KEYS);
             int wanted = 1 + world.random.nextInt(KEYS);
@@ -225,7 +228,7 @@ class OverlaidScanTest {
 
     @Test
     void singleKeysAreThose() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed : Seeds.of(SEEDS, 10 * SEEDS)) {
             World world = new World(seed);
             assertThat(looks(world.before, false))
                     .as("seed %d", seed)

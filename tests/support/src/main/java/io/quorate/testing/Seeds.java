@@ -1,9 +1,11 @@
 package io.quorate.testing;
 
+import io.quorate.testing.runner.Event;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.OptionalLong;
 import java.util.Properties;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -13,13 +15,12 @@ import java.util.stream.Stream;
 /// `quorate.seed` selects one seed, `quorate.first` the first, and `quorate.seeds` their number. The long tier also sets
 /// `quorate.turn`: after that many seconds, a test that has had the seeds of its short form gets no more.
 public final class Seeds implements Iterable<Integer> {
-    /// The system property that holds the seed in use, for the report of a failure.
-    public static final String CURRENT = "quorate.currentSeed";
 
     /// The frames that are searched for a static initializer.
     private static final int CALLERS = 5;
 
     private final Properties properties;
+    private final Consumer<Event> runner;
     private final long first;
     private final long countMin;
     private final long countMax;
@@ -27,7 +28,13 @@ public final class Seeds implements Iterable<Integer> {
     private final long startNanos = System.nanoTime();
     private int drawn;
 
-    Seeds(Properties properties, int defaultFirst, int shortCount, int count) {
+    Seeds(
+            Properties properties,
+            Consumer<Event> runner,
+            int defaultFirst,
+            int shortCount,
+            int count) {
+        this.runner = runner;
         this.properties = properties;
         boolean isSingle = properties.containsKey("quorate.seed");
         first = number("quorate.seed", number("quorate.first", defaultFirst));
@@ -50,7 +57,11 @@ public final class Seeds implements Iterable<Integer> {
                     "a static field cannot hold seeds, because its class runs again with other seeds in the same JVM");
         }
         return new Seeds(
-                System.getProperties(), first, shortCount, Tier.size(shortCount, longCount));
+                System.getProperties(),
+                Seeds::tellRunner,
+                first,
+                shortCount,
+                Tier.size(shortCount, longCount));
     }
 
     /// The seed of a test that uses only one.
@@ -65,13 +76,14 @@ public final class Seeds implements Iterable<Integer> {
             return OptionalLong.empty();
         }
         long seed = first + drawn++;
-        blame(seed);
+        // A test may check what all seeds of its short form have covered together.
+        runner.accept(Event.of(Event.Kind.DRAWN, "" + Math.max(drawn, countMin)));
         return OptionalLong.of(seed);
     }
 
-    /// Names the seed with which a failure is repeated, where that is not the last one drawn.
+    /// Names the seed that repeats a failure by itself. Otherwise a repeat runs all seeds drawn so far.
     public void blame(long seed) {
-        properties.setProperty(CURRENT, Long.toString(seed));
+        runner.accept(Event.of(Event.Kind.BLAMED, "" + seed));
     }
 
     /// The number of seeds taken so far.
@@ -92,6 +104,12 @@ public final class Seeds implements Iterable<Integer> {
     @Override
     public Iterator<Integer> iterator() {
         return ints().iterator();
+    }
+
+    private static void tellRunner(Event event) {
+        if (Boolean.getBoolean(Event.LISTENING)) {
+            System.out.print(event.line() + "\n");
+        }
     }
 
     private long number(String name, long byDefault) {

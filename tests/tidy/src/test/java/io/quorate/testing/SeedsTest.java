@@ -3,6 +3,7 @@ package io.quorate.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -25,12 +26,13 @@ class SeedsTest {
     }
 
     @Test
-    void aLoopPublishesTheSeedThatItRuns() {
-        Properties properties = new Properties();
-        Seeds seeds = new Seeds(properties, 1, 3, 3);
+    void aRepeatHasTheSeedsDrawnAndAtLeastTheShortForm() {
+        List<String> counts = new ArrayList<>();
+        Seeds seeds = new Seeds(new Properties(), event -> counts.addAll(event.fields()), 1, 2, 3);
         for (int seed : seeds) {
-            assertThat(properties).containsEntry(Seeds.CURRENT, "" + seed);
+            assertThat(counts).hasSize(seed);
         }
+        assertThat(counts).containsExactly("2", "2", "3");
         assertThat(seeds.drawn()).isEqualTo(3);
     }
 
@@ -46,6 +48,6 @@ class SeedsTest {
     private static List<Integer> seeds(Map<String, String> given) {
         Properties properties = new Properties();
         properties.putAll(given);
-        return new Seeds(properties, 1, 2, 6).ints().boxed().toList();
+        return new Seeds(properties, _ -> {}, 1, 2, 6).ints().boxed().toList();
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.sim.check.ListAppendChecker;
 import io.quorate.sim.check.Operation;
 import io.quorate.sim.check.Transaction;
 import io.quorate.testing.LongTier;
+import io.quorate.testing.Seeds;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -20,6 +21,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -138,7 +140,7 @@ final class ListAppendTest {
     }
 
     private void work(String url, Level level, int client) {
-        Random random = new Random();
+        Random random = new Random(Objects.hash(Seeds.single(1), client));
         while (!isOver) {
             Await.until(
                     "the node takes a connection",

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.quorate.embedded.QuorateCluster;
 import io.quorate.embedded.junit.QuorateTest;
+import io.quorate.testing.LongTier;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /// The shaded jar runs a cluster beside other versions of its libraries, and exposes none of its own.
 @QuorateTest
+@LongTier
 final class ShadedJarIT {
     @Test
     void theProjectKeepsItsOwnVersions() throws URISyntaxException {

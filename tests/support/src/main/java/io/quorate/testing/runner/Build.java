@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -34,6 +35,9 @@ final class Build {
         if (modules.isEmpty()) {
             throw new IllegalArgumentException("no test of this tier matches the arguments");
         }
+        for (String module : allModules(checkout)) {
+            deleteStaleResources(checkout.resolve(module));
+        }
         List<String> command =
                 new ArrayList<>(
                         List.of("mvn", "-B", "-ntp", "-T1C", "-DskipTests", "-Ptest-runner"));
@@ -56,11 +60,47 @@ final class Build {
     }
 
     static List<String> modulesWithTests(Path checkout) throws IOException {
+        return allModules(checkout).stream()
+                .filter(module -> Files.isDirectory(checkout.resolve(module + "/src/test/java")))
+                .toList();
+    }
+
+    /// Deletes the copies of resources whose source is gone, and the jars that hold them. Maven keeps both.
+    static void deleteStaleResources(Path module) throws IOException {
+        for (String kind : List.of("main", "test")) {
+            Path copies =
+                    module.resolve(kind.equals("main") ? "target/classes" : "target/test-classes");
+            Path sources = module.resolve("src/" + kind + "/resources");
+            if (Files.isDirectory(sources.resolveSibling("java"))
+                    && Files.isDirectory(copies)
+                    && delete(
+                            copies,
+                            Integer.MAX_VALUE,
+                            file ->
+                                    !file.toString().endsWith(".class")
+                                            && !Files.exists(
+                                                    sources.resolve(copies.relativize(file))))) {
+                delete(module.resolve("target"), 1, file -> file.toString().endsWith(".jar"));
+            }
+        }
+    }
+
+    private static boolean delete(Path folder, int depth, Predicate<Path> condition)
+            throws IOException {
+        try (Stream<Path> all = Files.walk(folder, depth)) {
+            List<Path> files = all.filter(Files::isRegularFile).filter(condition).toList();
+            for (Path file : files) {
+                Files.delete(file);
+            }
+            return !files.isEmpty();
+        }
+    }
+
+    private static List<String> allModules(Path checkout) throws IOException {
         return MODULE.matcher(Files.readString(checkout.resolve("pom.xml")))
                 .results()
                 .map(match -> match.group(1))
                 .distinct()
-                .filter(module -> Files.isDirectory(checkout.resolve(module + "/src/test/java")))
                 .toList();
     }
 
@@ -89,7 +129,12 @@ final class Build {
                 .filter(line -> line.contains("[ERROR]") || line.matches(".*WARNING.*\\.java.*"))
                 .limit(ERROR_LINES_MAX)
                 .forEach(out::println);
-        out.println("The build failed; see " + log + ". Repeat it with: mvn -DskipTests verify");
+        out.println(
+                "The build failed; see "
+                        + log
+                        + ". Repeat it with: JAVA_HOME='"
+                        + System.getProperty("java.home")
+                        + "' mvn -DskipTests verify");
         return false;
     }
 

@@ -6,17 +6,28 @@ import java.util.stream.Collectors;
 
 /// A message from a test JVM to the runner. It is one line of the JVM's output, among those that the tests print.
 public record Event(Kind kind, List<String> fields) {
+    /// The system property that is true in a JVM whose output the runner reads.
+    public static final String LISTENING = "quorate.runner";
+
     private static final String MARK = "@quorate-test\t";
 
     /// Each constant lists its fields.
     public enum Kind {
         /// The position of the module in the request, the class, and the minutes that it needs.
         FOUND,
+        /// The test method that begins.
+        STARTED,
+        /// None. The test method is over, and so are its seeds.
+        ENDED,
+        /// How many seeds repeat what the test has run so far.
+        DRAWN,
+        /// The one seed that repeats the test's failure.
+        BLAMED,
         /// None.
         PASSED,
         /// The test and the reason.
         SKIPPED,
-        /// The test, its seed or an empty text, and the message.
+        /// The test and the message. The runner appends the property that selects its seeds, or an empty text.
         FAILED,
         /// The JVM's CPU time for the request, in milliseconds.
         DONE,

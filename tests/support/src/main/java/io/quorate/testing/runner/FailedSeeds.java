@@ -15,10 +15,14 @@ record FailedSeeds(Path file) {
                 .toList();
     }
 
+    /// Leaves out suites that are known to take many minutes.
     void addFrom(Result result) throws IOException {
+        if (!result.suite().knownTime().isZero()) {
+            return;
+        }
         for (Event failure : result.all(Event.Kind.FAILED)) {
             String line = result.argumentsToRepeat(failure);
-            if (!failure.field(1).isEmpty() && !Files.readAllLines(file).contains(line)) {
+            if (!failure.field(2).isEmpty() && !Files.readAllLines(file).contains(line)) {
                 Files.writeString(file, line + "\n", StandardOpenOption.APPEND);
             }
         }

@@ -1,6 +1,7 @@
 package io.quorate.testing.runner;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,18 +12,18 @@ final class FixedSchedule implements Schedule {
     private final List<Suite> waiting;
     private final List<Suite> running = new ArrayList<>();
     private final int processors;
-    private final Duration timeLimit;
+    private final Duration hangLimit;
 
     /// @param suites those of the slowest modules first
-    FixedSchedule(List<Suite> suites, int processors, Duration timeLimit) {
+    FixedSchedule(List<Suite> suites, int processors, Duration hangLimit) {
         waiting = new ArrayList<>(suites);
         this.processors = processors;
-        this.timeLimit = timeLimit;
+        this.hangLimit = hangLimit;
     }
 
     @Override
     public synchronized Optional<Suite> next(Optional<Suite> previous) {
-        previous.ifPresent(running::remove);
+
         Optional<Suite> next =
                 previous.flatMap(last -> waiting.stream().filter(last::sharesJvmWith).findFirst())
                         .or(() ->
@@ -37,19 +38,17 @@ final class FixedSchedule implements Schedule {
 
     @Override
     public Duration timeLimit() {
-        return timeLimit;
+        return ChronoUnit.FOREVER.getDuration();
     }
 
     @Override
-    public Result finish(Result result) {
-        if (result.isFinished()) {
-            return result;
-        }
-        List<Event> events = new ArrayList<>(result.events());
-        events.add(
-                Worker.failure(
-                        result.suite(), "no end after " + timeLimit.toMinutes() + " minutes"));
-        return new Result(result.suite(), events, result.time(), false, result.log());
+    public Duration hangLimit(Suite suite) {
+        return hangLimit;
+    }
+
+    @Override
+    public synchronized void finish(Result result) {
+        running.remove(result.suite());
     }
 
     /// A second JVM for a module has to warm up too, which pays only on a free processor.

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 /// The long tier's record of what it has run: a file with a line for each start and each end of a suite.
 final class Journal {
     static final String STARTED = "started";
+    private static final Set<String> WITHOUT_RESULT = Set.of(STARTED, "unfinished");
 
     /// More than any suite uses in one run.
     private static final int SEEDS_PER_ROUND = 100_000;
@@ -94,6 +95,13 @@ final class Journal {
                         .orElseGet(() -> new Random().nextLong(100, 10_000) * SEEDS_PER_ROUND);
     }
 
+    /// The first seed of the suite's last run, if that was stopped. It gets the same seeds again, because one of them may hang.
+    Optional<Long> unfinishedSeed(Suite suite) {
+        return last(suite, _ -> true)
+                .filter(entry -> WITHOUT_RESULT.contains(entry.status()))
+                .map(Entry::firstSeed);
+    }
+
     /// Orders suites by urgency: those that failed, those that never ended, and then by the age of their last result.
     long rank(Suite suite) {
         return lastResult(suite)
@@ -148,7 +156,7 @@ final class Journal {
     }
 
     private Optional<Entry> lastResult(Suite suite) {
-        return last(suite, entry -> !Set.of(STARTED, "unfinished").contains(entry.status()));
+        return last(suite, entry -> !WITHOUT_RESULT.contains(entry.status()));
     }
 
     private Optional<Entry> last(Suite suite, Predicate<Entry> condition) {

@@ -59,15 +59,16 @@ final class LongSchedule implements Schedule {
             return next;
         }
         round.remove(next.get());
+        long first = journal.unfinishedSeed(next.get()).orElse(firstSeed);
         Suite suite =
                 next.get()
                         .withProperties(
                                 List.of(
                                         Suite.LONG_FORM,
-                                        "-Dquorate.first=" + firstSeed,
+                                        "-Dquorate.first=" + first,
                                         "-Dquorate.turn=" + turnSeconds));
-        running.put(suite, firstSeed);
-        journal.add(suite, firstSeed, Duration.ZERO, Journal.STARTED);
+        running.put(suite, first);
+        journal.add(suite, first, Duration.ZERO, Journal.STARTED);
         return Optional.of(suite);
     }
 
@@ -77,7 +78,12 @@ final class LongSchedule implements Schedule {
     }
 
     @Override
-    public synchronized Result finish(Result result) throws IOException {
+    public Duration hangLimit(Suite suite) {
+        return HANG_LIMIT.plus(suite.knownTime().multipliedBy(2));
+    }
+
+    @Override
+    public synchronized void finish(Result result) throws IOException {
         Suite suite = result.suite();
         journal.add(suite, running.getOrDefault(suite, firstSeed), result.time(), result.status());
         running.remove(suite);
@@ -85,6 +91,5 @@ final class LongSchedule implements Schedule {
         if (result.hasFailed() || result.all(Event.Kind.PASSED).isEmpty()) {
             suites.removeIf(each -> each.name().equals(suite.name()));
         }
-        return result;
     }
 }

@@ -74,7 +74,7 @@ final class Report {
                 .map(failure ->
                         "%s%n    log:    %s%n    repeat: tests/run %s"
                                 .formatted(
-                                        failure.field(2),
+                                        failure.field(1),
                                         result.log(),
                                         result.argumentsToRepeat(failure)));
     }

@@ -31,10 +31,13 @@ record Result(Suite suite, List<Event> events, Duration time, boolean isFinished
     /// The arguments of `tests/run` that repeat a failure.
     String argumentsToRepeat(Event failure) {
         List<String> words = new ArrayList<>(suite.properties());
-        String seed = failure.field(1);
-        if (!seed.isEmpty()) {
+        String seeds = failure.field(2);
+        if (seeds.startsWith("-Dquorate.seed=")) {
             words.removeAll(suite.seedProperties());
-            words.add("-Dquorate.seed=" + seed);
+            words.add(seeds);
+        } else if (!seeds.isEmpty()) {
+            // Only a turn makes the number of seeds vary.
+            words.replaceAll(word -> word.startsWith("-Dquorate.turn=") ? seeds : word);
         }
         words.addFirst(failure.field(0));
         return words.stream()

@@ -6,12 +6,16 @@ import java.util.Optional;
 
 /// Decides which suite a free worker runs next, and for how long. All workers call it.
 interface Schedule {
+    Duration HANG_LIMIT = Duration.ofMinutes(20);
+
     /// @param previous the worker's last suite, if it has had one
     Optional<Suite> next(Optional<Suite> previous) throws IOException;
 
     /// The time after which a suite that starts now is stopped.
     Duration timeLimit();
 
-    /// Takes note of a result, and returns it as it is to be reported.
-    Result finish(Result result) throws IOException;
+    /// The time after which a suite fails if none of its tests or seeds has ended.
+    Duration hangLimit(Suite suite);
+
+    void finish(Result result) throws IOException;
 }

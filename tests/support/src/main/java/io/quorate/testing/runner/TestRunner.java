@@ -96,8 +96,7 @@ public final class TestRunner {
 
     private void runOnce(List<Suite> suites) throws InterruptedException, ExecutionException {
         // Properties can make a test as long as the user likes.
-        Duration limit =
-                options.properties().isEmpty() ? Duration.ofMinutes(30) : Duration.ofDays(7);
+        Duration limit = options.properties().isEmpty() ? Schedule.HANG_LIMIT : Duration.ofDays(7);
         // One more than the processors, because tests on real processes often wait.
         runAll(new FixedSchedule(suites, processors, limit), processors + 1);
     }

@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -26,12 +28,18 @@ final class Worker implements AutoCloseable {
     private final Thread shutdownHook = new Thread(this::stop);
     private final Process process;
 
+    /// Listed while the JVM runs, because a JVM that has crashed has no descendants any more.
+    private final Set<ProcessHandle> descendants = ConcurrentHashMap.newKeySet();
+
+    private volatile long lastListingNanos = System.nanoTime();
+
     Worker(Suite first, String tags) throws IOException {
         // Tests that run as root start PostgreSQL as another user.
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwx--x--x"));
         TestModule module = first.module();
         List<String> command = new ArrayList<>(List.of(JAVA, "-ea", "-Dstdout.encoding=UTF-8"));
         command.add("-Djava.io.tmpdir=" + temporary);
+        command.add("-D" + Event.LISTENING + "=true");
         command.addAll(module.jvmOptions());
         command.addAll(first.jvmProperties());
         command.addAll(
@@ -46,43 +54,38 @@ final class Worker implements AutoCloseable {
         Thread.ofPlatform().daemon().start(this::readOutput);
     }
 
-    /// Runs a suite for at most `limit`. A suite fails if it has no test or its JVM exits.
-    Result run(Suite suite, Duration limit, Path log) throws IOException, InterruptedException {
+    /// Runs a suite for at most `limit`. It fails if it has no test, its JVM exits, or no test or seed ends for `hangLimit`.
+    Result run(Suite suite, Duration limit, Duration hangLimit, Path log)
+            throws IOException, InterruptedException {
         long start = System.nanoTime();
-        List<Event> events = new ArrayList<>();
-        boolean isFinished = false;
+        long lastEvent = start;
+        SuiteProgress progress = new SuiteProgress(suite);
         try (PrintStream text = new PrintStream(Files.newOutputStream(log), true, UTF_8)) {
             // A failed write means that the JVM has exited, which its last event reports.
             new PrintStream(process.getOutputStream(), true, UTF_8)
                     .println(suite.name() + " " + String.join(" ", suite.seedProperties()));
-            while (!isFinished) {
-                long left = limit.toNanos() - (System.nanoTime() - start);
-                String line = left > 0 ? output.poll(left, TimeUnit.NANOSECONDS) : null;
-                if (line == null) {
-                    break;
-                }
-                Optional<Event> event = Event.parse(line);
-                if (event.isEmpty()) {
+            while (!progress.isFinished() && since(start).compareTo(limit) < 0) {
+                String line = output.poll(1, TimeUnit.SECONDS);
+                Optional<Event> event = Optional.ofNullable(line).flatMap(Event::parse);
+                if (event.isPresent()) {
+                    progress.add(event.get());
+                    lastEvent = System.nanoTime();
+                } else if (line != null) {
                     text.println(line);
-                    continue;
                 }
-                Event.Kind kind = event.get().kind();
-                if (kind == Event.Kind.EXITED) {
-                    events.add(
-                            failure(suite, "its JVM exited with status " + event.get().field(0)));
-                } else if (kind == Event.Kind.DONE && events.isEmpty()) {
-                    events.add(failure(suite, "no test of this tier has that name"));
+                if (!progress.isFinished() && since(lastEvent).compareTo(hangLimit) >= 0) {
+                    progress.abort(
+                            "no progress for "
+                                    + hangLimit.toMinutes()
+                                    + " minutes"
+                                    + dumpThreads(Path.of(log + ".threads")));
                 }
-                events.add(event.get());
-                isFinished = kind == Event.Kind.DONE || kind == Event.Kind.EXITED;
+                if (since(lastListingNanos).toSeconds() >= 1) {
+                    listDescendants();
+                }
             }
         }
-        return new Result(
-                suite, events, Duration.ofNanos(System.nanoTime() - start), isFinished, log);
-    }
-
-    static Event failure(Suite suite, String message) {
-        return Event.of(Event.Kind.FAILED, suite.name(), "", message);
+        return new Result(suite, progress.events(), since(start), progress.isFinished(), log);
     }
 
     /// Throws [IllegalStateException] if the runner is being interrupted. The shutdown hook then stops the JVM.
@@ -90,6 +93,32 @@ final class Worker implements AutoCloseable {
     public void close() {
         Runtime.getRuntime().removeShutdownHook(shutdownHook);
         stop();
+    }
+
+    private static Duration since(long nanos) {
+        return Duration.ofNanos(System.nanoTime() - nanos);
+    }
+
+    private void listDescendants() {
+        process.descendants().forEach(descendants::add);
+        lastListingNanos = System.nanoTime();
+    }
+
+    /// Returns the end of a message that says where the dump is.
+    private String dumpThreads(Path file) throws IOException, InterruptedException {
+        Process jcmd =
+                new ProcessBuilder(
+                                Path.of(JAVA).resolveSibling("jcmd").toString(),
+                                "" + process.pid(),
+                                "Thread.dump_to_file",
+                                "\"" + file + "\"")
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        if (!jcmd.waitFor(1, TimeUnit.MINUTES)) {
+            jcmd.destroyForcibly();
+        }
+        return Files.exists(file) ? "; its threads are in " + file : ", and no thread dump";
     }
 
     private void readOutput() {
@@ -103,7 +132,7 @@ final class Worker implements AutoCloseable {
 
     /// A PostgreSQL server is no descendant. It ends by itself within a minute, once its files are gone.
     private void stop() {
-        List<ProcessHandle> descendants = process.descendants().toList();
+        listDescendants();
         process.toHandle().destroyForcibly();
         descendants.forEach(ProcessHandle::destroyForcibly);
         process.onExit().join();

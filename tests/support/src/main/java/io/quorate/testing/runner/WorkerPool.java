@@ -47,7 +47,12 @@ final class WorkerPool {
         Result result;
         try (Worker worker = new Worker(first, tagsOf(first))) {
             while (true) {
-                result = worker.run(suite, schedule.timeLimit(), newLog(suite));
+                result =
+                        worker.run(
+                                suite,
+                                schedule.timeLimit(),
+                                schedule.hangLimit(suite),
+                                newLog(suite));
                 if (result.hasFailed() || !result.isFinished()) {
                     break;
                 }
@@ -64,7 +69,8 @@ final class WorkerPool {
     }
 
     private Optional<Suite> finish(Result result) throws IOException {
-        report.add(schedule.finish(result));
+        schedule.finish(result);
+        report.add(result);
         return schedule.next(Optional.of(result.suite()));
     }
 

@@ -46,6 +46,12 @@ public final class Discovery {
                                 .filters(
                                         ClassNameFilter.includeClassNamePatterns("[^$]*"),
                                         TagFilter.includeTags(tags))
+                                // For example, a private test method would only cause a warning.
+                                .configurationParameter(
+                                        "junit.platform.discovery.issue.severity.critical",
+                                        "WARNING")
+                                .configurationParameter(
+                                        "junit.platform.discovery.issue.failure.phase", "discovery")
                                 .build());
     }
 

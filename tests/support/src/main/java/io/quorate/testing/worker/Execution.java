@@ -2,7 +2,6 @@ package io.quorate.testing.worker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.testing.Seeds;
 import io.quorate.testing.runner.Event;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -32,6 +31,7 @@ public final class Execution implements TestExecutionListener {
 
     private final PrintStream out = System.out;
     private final String className;
+    private boolean hasMethodRunATest;
     private Duration cpuAtLastResult = cpuTime();
 
     private Execution(String className) {
@@ -61,7 +61,7 @@ public final class Execution implements TestExecutionListener {
     }
 
     private void run(String tags, String method) {
-        System.clearProperty(Seeds.CURRENT);
+
         Duration before = cpuTime();
         PostDiscoveryFilter named =
                 test ->
@@ -75,6 +75,15 @@ public final class Execution implements TestExecutionListener {
                                 .build(),
                         this);
         report(Event.Kind.DONE, Long.toString(cpuTime().minus(before).toMillis()));
+    }
+
+    @Override
+    public void executionStarted(TestIdentifier test) {
+        if (isMethod(test)) {
+            hasMethodRunATest = false;
+            report(Event.Kind.STARTED, nameOf(test));
+        }
+        hasMethodRunATest |= test.isTest();
     }
 
     @Override
@@ -95,6 +104,11 @@ public final class Execution implements TestExecutionListener {
                             cpuAtLastResult.minus(before).toMillis(),
                             methodOf(test.getSource()),
                             shortened(test.getDisplayName()));
+                } else if (isMethod(test) && !hasMethodRunATest) {
+                    report(
+                            Event.Kind.FAILED,
+                            nameOf(test),
+                            test.getDisplayName() + " made no test");
                 }
             }
             case ABORTED ->
@@ -105,12 +119,20 @@ public final class Execution implements TestExecutionListener {
                 report(
                         Event.Kind.FAILED,
                         nameOf(test),
-                        System.getProperty(Seeds.CURRENT, ""),
                         shortened(test.getDisplayName() + ": " + cause));
                 out.println("FAILED " + nameOf(test) + " " + test.getDisplayName());
                 result.getThrowable().ifPresent(error -> error.printStackTrace(out));
             }
         }
+        if (isMethod(test)) {
+            report(Event.Kind.ENDED);
+        }
+    }
+
+    /// Whether this is a whole method, and not a class or one of the tests that a method makes.
+    private static boolean isMethod(TestIdentifier test) {
+        return List.of("method", "test-template", "test-factory")
+                .contains(test.getUniqueIdObject().getLastSegment().getType());
     }
 
     private String nameOf(TestIdentifier test) {

@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,15 +65,20 @@ class RunnerTest {
         @Test
         @LongTier
         void exits() {
-            System.exit(0);
+            System.exit((int) Seeds.single(0));
+        }
+
+        @TestFactory
+        @LongTier
+        List<DynamicTest> makesNothing() {
+            return List.of();
         }
     }
 
     @Test
-    void theSummaryHasCountsReasonsAndTheFailedSeed() throws Exception {
+    void theSummaryHasCountsReasonsAndARepeatCommand() throws Exception {
         assertThat(run(List.of(), DAY, ""))
-                .contains(
-                        "#skips: for a reason", "#failsOnce' -Dquorate.seed=1\n", "Slowest classes")
+                .contains("#skips: for a reason", "#failsOnce'\n", "Slowest classes")
                 .endsWith("2 passed, 1 failed, 1 skipped\n");
         assertThat(report.hasFailures()).isTrue();
     }
@@ -99,8 +106,59 @@ class RunnerTest {
     }
 
     @Test
-    void aSuiteFailsAtItsTimeLimit() throws Exception {
-        assertThat(run(List.of(), Duration.ZERO, "#skips")).contains("no end after", "1 failed");
+    void aSuiteWithoutProgressFails() throws Exception {
+        assertThat(run(List.of(), Duration.ZERO, "#skips")).contains("no progress for", "1 failed");
+    }
+
+    @Test
+    void aFactoryWithoutTestsFails() throws Exception {
+        assertThat(run(List.of(Suite.LONG_FORM), DAY, "#makesNothing"))
+                .contains("made no test", "1 failed");
+    }
+
+    @Test
+    void aCrashIsRepeatedWithItsSeeds() throws Exception {
+        Suite suite =
+                suite(Sample.class.getName() + "#exits")
+                        .withProperties(List.of("-Dquorate.first=7", "-Dquorate.turn=5"));
+        assertThat(run(List.of(Suite.LONG_FORM), DAY, List.of(suite)))
+                .contains("status 7", "#exits' -Dquorate.first=7 -Dquorate.seeds=1\n");
+    }
+
+    @Test
+    void seedsBelongToTheMethodThatDrewThem() {
+        SuiteProgress progress = new SuiteProgress(suite("A"));
+        Event failure = Event.of(Event.Kind.FAILED, "A#m", "wrong");
+        Stream.of(
+                        Event.of(Event.Kind.DRAWN, "9"),
+                        Event.of(Event.Kind.DRAWN, "1"),
+                        failure,
+                        Event.of(Event.Kind.BLAMED, "4"),
+                        failure,
+                        Event.of(Event.Kind.ENDED),
+                        failure)
+                .forEach(progress::add);
+        assertThat(progress.events())
+                .map(event -> event.field(2))
+                .containsExactly("-Dquorate.seeds=9", "-Dquorate.seed=4", "");
+    }
+
+    @Test
+    void aDeletedResourceLeavesTheBuild() throws IOException {
+        List<String> kept =
+                List.of(
+                        "src/main/java/A.java",
+                        "src/main/resources/kept",
+                        "target/classes/kept",
+                        "target/classes/A.class");
+        List<String> stale = List.of("target/classes/gone", "target/a.jar");
+        for (String name : Stream.concat(kept.stream(), stale.stream()).toList()) {
+            Files.createDirectories(directory.resolve(name).getParent());
+            Files.createFile(directory.resolve(name));
+        }
+        Build.deleteStaleResources(directory);
+        assertThat(kept).allMatch(name -> Files.exists(directory.resolve(name)));
+        assertThat(stale).noneMatch(name -> Files.exists(directory.resolve(name)));
     }
 
     @Test
@@ -114,7 +172,7 @@ class RunnerTest {
     }
 
     @Test
-    void theLongTierResumesWithFailuresAndUnfinishedSuitesOnNewSeeds() throws IOException {
+    void theLongTierResumesWithFailuresAndUnfinishedSuites() throws IOException {
         Path file = directory.resolve("journal");
         FailedSeeds failed = new FailedSeeds(Files.createFile(directory.resolve("seeds")));
         List<Suite> suites =
@@ -125,7 +183,7 @@ class RunnerTest {
                         new Suite(MODULE, "Soak", List.of(), DAY.multipliedBy(2)));
         Schedule first = new LongSchedule(suites, DAY, new Journal(file, "old"), failed);
         Suite before = runNext(first, Event.of(Event.Kind.PASSED));
-        runNext(first, Event.of(Event.Kind.FAILED, "B#m", "7", "wrong"));
+        runNext(first, Event.of(Event.Kind.FAILED, "B#m", "wrong", "-Dquorate.seed=7"));
         assertThat(first.next(Optional.empty()).map(Suite::name)).contains("C");
         Files.writeString(file, "a line that was cut\toff", StandardOpenOption.APPEND);
 
@@ -144,7 +202,9 @@ class RunnerTest {
         for (String name : List.of("B", "C", "A", "B")) {
             Suite suite = runNext(second, Event.of(Event.Kind.PASSED));
             assertThat(suite.name()).isEqualTo(name);
-            assertThat(suite.properties()).isNotEqualTo(before.properties());
+            assertThat(suite.properties().equals(before.properties()))
+                    .as("%s has its former seeds", name)
+                    .isEqualTo(name.equals("C"));
         }
         new Journal(file, "new").printCoverage(suites, out);
         assertThat(printed.toString(UTF_8)).contains("3 of 4 suites have passed at new");

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 class PlannerRulesTest {
 
     /// For each seed.
+    private static final int DEFAULT_SEED = 3;
+
     private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(100, 2_000));
 
     private static final Pattern OUTER_JOIN = Pattern.compile("(LEFT|RIGHT|FULL)( OUTER)? JOIN");
@@ -39,7 +41,7 @@ class PlannerRulesTest {
         StringBuilder differences = new StringBuilder();
         try (PostgresServer server = PostgresServer.start();
                 Answer.Source postgres = server.connect()) {
-            for (long seed : Seeds.from(3, 1, 100)) {
+            for (long seed : Seeds.from(DEFAULT_SEED, 1, 100)) {
                 String ofSeed = compare(seed, postgres);
                 if (!ofSeed.isEmpty()) {
                     System.out.println(ofSeed);
@@ -66,7 +68,7 @@ class PlannerRulesTest {
                         .toList();
         try (RuleRotation rotation =
                 new RuleRotation(node, seed % 2 == 0 ? Statistics.ANALYZED : invented)) {
-            if (Tier.isLong()) {
+            if (Tier.isLong() || seed != DEFAULT_SEED) {
                 // A rare query has billions of intermediate rows unless its subqueries run in
                 // PostgreSQL's order.
                 rotation.limitTime("5s");

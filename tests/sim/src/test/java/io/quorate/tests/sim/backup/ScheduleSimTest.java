@@ -10,6 +10,8 @@ import io.quorate.server.backup.schedule.BackupScheduler;
 import io.quorate.server.backup.storage.Folder;
 import io.quorate.sim.SimMachine;
 import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Seeds;
 import io.quorate.tests.sim.Cluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +28,7 @@ import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Scaled
 final class ScheduleSimTest {
     private static final Duration EVERY = Duration.ofSeconds(2);
     private static final String FINISHED = "quorate_server_backups_total";
@@ -109,7 +112,7 @@ final class ScheduleSimTest {
     @Test
     @LongTier
     void anotherNodeTakesOverFromOneThatDiesOrPausesInABackup() {
-        for (int seed = 0; seed < 4; seed++) {
+        for (int seed : Seeds.of(4, 100)) {
             boolean dies = seed % 2 == 0;
             folders().forEach(folder -> move(folder.name()));
             with(
