@@ -102,9 +102,11 @@
     <test.forks>1</test.forks>
     <!-- Flags that only Linux has; see the profile named linux. -->
     <test.pages></test.pages>
-    <!-- Further flags for the test JVMs of one module, and for the node processes that they start. -->
+    <!-- Further flags for the test JVMs of one module. -->
     <test.options></test.options>
-    <test.nodeOptions></test.nodeOptions>
+    <!-- Node processes of tests live for seconds: the second compiler would never earn its time, and
+         the other suites have verified the same classes. -->
+    <test.nodeOptions>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.nodeOptions>
     <!-- What every test JVM gets: a heap, metaspace and code cache whose growth causes no full collection, the simulator's one reflection, and native code without a warning. -->
     <test.jvm>${test.jit} ${test.pages} ${test.options} -Xms2g -Xmx2g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -Xss8m -XX:+UseParallelGC --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</test.jvm>
   </properties>
@@ -231,6 +233,7 @@
           <configuration>
             <argLine>${test.jvm}</argLine>
             <forkCount>${test.forks}</forkCount>
+            <environmentVariables><QUORATE_JAVA_OPTS>${test.nodeOptions}</QUORATE_JAVA_OPTS></environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables><quorate.full>${quorate.full}</quorate.full></systemPropertyVariables>
           </configuration>

@@ -13,9 +13,6 @@
 
   <properties>
     <test.options>-Dquorate.version=${project.version}</test.options>
-    <!-- Node processes of tests live for seconds: the second compiler would never earn its time, and
-         the other suites have verified the same classes. -->
-    <test.nodeOptions>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.nodeOptions>
   </properties>
 
   <dependencies>
@@ -29,12 +26,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <environmentVariables><QUORATE_JAVA_OPTS>${test.nodeOptions}</QUORATE_JAVA_OPTS></environmentVariables>
-        </configuration>
-      </plugin>
       <!-- Tests named *IT run the tarball, so they come after the package phase. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>

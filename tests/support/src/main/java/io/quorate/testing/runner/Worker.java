@@ -28,6 +28,9 @@ final class Worker implements AutoCloseable {
     private final Thread shutdownHook = new Thread(this::stop);
     private final Process process;
 
+    /// After a failure, the archive for the logs that node processes have left in temporary folders.
+    private volatile Optional<Path> nodeLogs = Optional.empty();
+
     /// Listed while the JVM runs, because a JVM that has crashed has no descendants any more.
     private final Set<ProcessHandle> descendants = ConcurrentHashMap.newKeySet();
 
@@ -40,6 +43,7 @@ final class Worker implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(JAVA, "-ea", "-Dstdout.encoding=UTF-8"));
         command.add("-Djava.io.tmpdir=" + temporary);
         command.add("-D" + Event.LISTENING + "=true");
+        command.add("-Djunit.jupiter.tempdir.cleanup.mode.default=ON_SUCCESS");
         command.addAll(module.jvmOptions());
         command.addAll(first.jvmProperties());
         command.addAll(
@@ -85,7 +89,12 @@ final class Worker implements AutoCloseable {
                 }
             }
         }
-        return new Result(suite, progress.events(), since(start), progress.isFinished(), log);
+        Result result =
+                new Result(suite, progress.events(), since(start), progress.isFinished(), log);
+        if (result.hasFailed()) {
+            nodeLogs = Optional.of(Path.of(log + ".tar"));
+        }
+        return result;
     }
 
     /// Throws [IllegalStateException] if the runner is being interrupted. The shutdown hook then stops the JVM.
@@ -136,9 +145,16 @@ final class Worker implements AutoCloseable {
         process.toHandle().destroyForcibly();
         descendants.forEach(ProcessHandle::destroyForcibly);
         process.onExit().join();
+        nodeLogs.ifPresent(archive ->
+                inTemporaryFolder(
+                        "find . -name 'node*.log' -size -20480 | tar -cf \"$0\" -T -", archive));
+        inTemporaryFolder("chmod -R u+w .; rm -rf \"$0\"", temporary);
+    }
+
+    private void inTemporaryFolder(String script, Path argument) {
         try {
-            new ProcessBuilder(
-                            "sh", "-c", "chmod -R u+w \"$0\"; rm -rf \"$0\"", temporary.toString())
+            new ProcessBuilder("sh", "-c", script, argument.toString())
+                    .directory(temporary.toFile())
                     .inheritIO()
                     .start()
                     .onExit()
