@@ -65,9 +65,18 @@ final class FaultSchedule implements Runnable {
         repaired = outages.current();
     }
 
-    /// Periods count only the time during which all nodes are up.
+    /// A node that does not recover ends the run, whose verdict then names it.
     @Override
     public void run() {
+        try {
+            disruptUntilOver();
+        } finally {
+            clock.end();
+        }
+    }
+
+    /// Periods count only the time during which all nodes are up.
+    private void disruptUntilOver() {
         Map<Outage, Long> waitedMillis = new EnumMap<>(Outage.class);
         while (!clock.isOverWithin(LOOK_MILLIS)) {
             for (Outage outage : Outage.values()) {
