@@ -98,7 +98,8 @@ final class LogFormat {
         return out.rewind();
     }
 
-    /// Null if these are not the bytes of a header. Of a newer version only the version is right.
+    /// Null if these are not the bytes of a header. Of a newer version only the version is right. Later versions keep the
+    /// checksum in its place, so that a corrupt version byte is not taken for one of them.
     static @Nullable SegmentHeader decodeSegmentHeader(ByteBuffer in) {
         if (in.limit() < SEGMENT_HEADER_BYTES || in.getLong(0) != SEGMENT_MAGIC) {
             return null;
@@ -106,7 +107,7 @@ final class LogFormat {
         int version = in.get(8) & 0xff;
         boolean salted = version >= 3;
         int used = salted ? SEGMENT_HEADER_USED_BYTES : SEGMENT_HEADER_UNSALTED_BYTES;
-        if (version <= VERSION && in.getInt(used) != checksum(in, 0, used)) {
+        if (in.getInt(used) != checksum(in, 0, used)) {
             return null;
         }
         long sequence = in.getLong(21);

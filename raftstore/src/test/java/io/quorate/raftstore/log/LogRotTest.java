@@ -109,9 +109,7 @@ class LogRotTest {
         for (int at = 0; at < LogFormat.SEGMENT_HEADER_BYTES; at += at < 64 ? 1 : 64) {
             byte[] rotten = whole.clone();
             rotten[at] ^= 0x55;
-            if (at != 8) {
-                assertThat(damagedAfter(rotten)).as("byte %d", at).isEmpty();
-            }
+            assertThat(damagedAfter(rotten)).as("byte %d", at).isEmpty();
         }
     }
 

@@ -170,6 +170,8 @@ class RaftLogTest {
         String path = LogFormat.path(1);
         byte[] bytes = disk.content(path);
         bytes[8] = LogFormat.VERSION + 1;
+        ByteBuffer header = ByteBuffer.wrap(bytes);
+        header.putInt(49, LogFormat.checksum(header, 0, 49));
         disk.plant(path, bytes);
         assertThatThrownBy(() -> world.open(disk))
                 .isInstanceOfSatisfying(

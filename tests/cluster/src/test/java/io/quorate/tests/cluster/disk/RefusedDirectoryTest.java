@@ -110,6 +110,9 @@ final class RefusedDirectoryTest {
         Path segment = directory.resolve("raft/0000000000000001.log");
         byte[] bytes = Files.readAllBytes(segment);
         bytes[8] = NEWER;
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes, 0, 49);
+        ByteBuffer.wrap(bytes).putInt(49, (int) checksum.getValue());
         Files.write(segment, bytes);
         return directory;
     }
