@@ -13,7 +13,7 @@
 ///
 /// The log is purged up to what the state machine holds durably, and not for the sake of members that
 /// lag too much ([io.quorate.raftstore.compaction.LogRetention]). Those get the state itself: see
-/// [io.quorate.raftstore.snapshot] for how it travels, and [io.quorate.raftstore.driver.ReplicaSnapshots] for how a replica is
+/// [io.quorate.raftstore.snapshot] for how it travels, and [io.quorate.raftstore.driver.ReplicaState] for how a replica is
 /// replaced by it.
 ///
 /// Members are changed by [io.quorate.raftstore.api.RaftGroup#changeMembers]. A store that is made a

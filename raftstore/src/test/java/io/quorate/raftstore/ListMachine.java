@@ -23,6 +23,7 @@ final class ListMachine implements StateMachine {
     private final Mailbox<Role> roles;
     private final boolean keepsState;
     volatile Runnable beforeApply = () -> {};
+    volatile Runnable beforeInstall = () -> {};
 
     /// Runs on the Raft loop, for each committed entry.
     volatile Runnable onLoop = () -> {};
@@ -137,6 +138,7 @@ final class ListMachine implements StateMachine {
 
     @Override
     public void install(SnapshotSource snapshot) {
+        beforeInstall.run();
         lock.lock();
         try {
             applied.clear();

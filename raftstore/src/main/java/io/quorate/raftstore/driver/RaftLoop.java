@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The thread of one shard: it owns the cores and log indexes of the shard's groups.
 ///
@@ -203,18 +204,11 @@ public final class RaftLoop {
                 read.replica().read(read.anywhere(), read.promise());
                 touched(read.replica());
             }
-            case LoopEvent.TransferAsked transfer -> {
-                transfer.replica().transfer(transfer.target());
-                touched(transfer.replica());
-            }
-            case LoopEvent.TransferOffered offer -> {
-                offer.replica().offer(offer.target(), offer.reason());
-                touched(offer.replica());
-            }
-            case LoopEvent.ReelectionAsked asked -> {
-                asked.replica().reelect();
-                touched(asked.replica());
-            }
+            case LoopEvent.TransferAsked asked ->
+                    deliver(asked.replica(), to -> to.transfer(asked.target()));
+            case LoopEvent.TransferOffered offer ->
+                    deliver(offer.replica(), to -> to.offer(offer.target(), offer.reason()));
+            case LoopEvent.ReelectionAsked(Replica replica) -> deliver(replica, Replica::reelect);
             case LoopEvent.EvictionAsked asked -> asked.replica().evict(asked.node());
             case LoopEvent.MembersAsked asked -> {
                 asked.replica().changeMembers(asked);
@@ -222,18 +216,14 @@ public final class RaftLoop {
             }
             case LoopEvent.Received received -> {
                 for (GroupMessages group : received.groups()) {
-                    receive(group);
+                    deliver(replicas.get(group.group()), to -> to.receive(group));
                 }
             }
-            case LoopEvent.Fetched(Replica replica, LogRead read) -> {
-                replica.fetched(read);
-                touched(replica);
-            }
+            case LoopEvent.Fetched(Replica replica, LogRead read) ->
+                    deliver(replica, to -> to.fetched(read));
             case LoopEvent.Written(WriteTask task) -> release(task);
-            case LoopEvent.Applied applied -> {
-                applied.replica().applied(applied.appliedIndex(), applied.durableIndex());
-                touched(applied.replica());
-            }
+            case LoopEvent.Applied(Replica replica, long index, long durableIndex) ->
+                    deliver(replica, to -> to.applied(index, durableIndex));
             case LoopEvent.SnapshotTaken taken ->
                     taken.asked().replica().outgoing().taken(taken.asked(), taken.source());
             case LoopEvent.SnapshotAsked asked ->
@@ -247,45 +237,21 @@ public final class RaftLoop {
                 installed.replica().installed(installed.key(), outgoing);
                 touched(installed.replica());
             }
-            case LoopEvent.Removed removed -> {
-                Replica replica = replicas.get(removed.group());
-                if (replica != null) {
-                    replica.removed(removed.index());
-                    touched(replica);
-                }
-            }
-            case LoopEvent.DropAsked(Replica replica) -> {
-                replica.drop();
-                touched(replica);
-            }
-            case LoopEvent.DropIfUnwantedAsked(Replica replica) -> {
-                replica.dropIfUnwanted();
-                touched(replica);
-            }
-            case LoopEvent.NewcomerHeard heard -> {
-                Replica replica = replicas.get(heard.group());
-                if (replica != null) {
-                    replica.heardNewcomer(heard.from());
-                    touched(replica);
-                }
-            }
-            case LoopEvent.HoldsUpLog(GroupId group) -> {
-                Replica replica = replicas.get(group);
-                if (replica != null) {
-                    replica.holdsUpLog();
-                    touched(replica);
-                }
-            }
+            case LoopEvent.Removed(GroupId group, long index) ->
+                    deliver(replicas.get(group), to -> to.removed(index));
+            case LoopEvent.DropAsked(Replica replica) -> deliver(replica, Replica::drop);
+            case LoopEvent.DropIfUnwantedAsked(Replica replica) ->
+                    deliver(replica, Replica::dropIfUnwanted);
+            case LoopEvent.NewcomerHeard heard ->
+                    deliver(replicas.get(heard.group()), to -> to.heardNewcomer(heard.from()));
+            case LoopEvent.HoldsUpLog(GroupId group) ->
+                    deliver(replicas.get(group), Replica::holdsUpLog);
             case LoopEvent.MachineDestroyed of -> {
                 of.replica().machineDestroyed();
                 touched(of.replica());
             }
-            case LoopEvent.SupportChanged _ -> {
-                for (Replica replica : replicas.values()) {
-                    replica.supportChanged();
-                    touched(replica);
-                }
-            }
+            case LoopEvent.SupportChanged _ ->
+                    replicas.values().forEach(each -> deliver(each, Replica::supportChanged));
             case LoopEvent.Probed(Probe probe) -> probe.pass("raft");
             case LoopEvent.ProgressAsked asked ->
                     asked.promise()
@@ -298,6 +264,19 @@ public final class RaftLoop {
         }
     }
 
+    /// Delivers an event that concerns only a replica which takes part in its group. One that is leaving does not see it.
+    ///
+    /// @param replica null if the group is not open here
+    private void deliver(@Nullable Replica replica, Consumer<Replica> event) {
+        if (replica == null) {
+            return;
+        }
+        if (!replica.isLeaving()) {
+            event.accept(replica);
+        }
+        touched(replica);
+    }
+
     private void release(WriteTask task) {
         Replica owner = task.owner();
         if (owner != null) {
@@ -307,8 +286,7 @@ public final class RaftLoop {
             if (release.destroyed()) {
                 gone(release.replica());
             } else {
-                release.replica().written(release, outgoing);
-                touched(release.replica());
+                deliver(release.replica(), to -> to.written(release, outgoing));
             }
         }
     }
@@ -343,14 +321,6 @@ public final class RaftLoop {
         env.tasks().start("drop-snapshot", () -> files.delete(key));
     }
 
-    private void receive(GroupMessages messages) {
-        Replica replica = replicas.get(messages.group());
-        if (replica != null) {
-            replica.receive(messages);
-            touched(replica);
-        }
-    }
-
     private void tick() {
         ticks++;
         boolean look = ticks % TICKS_PER_LOOK_AT_LOG == 0;
@@ -360,11 +330,10 @@ public final class RaftLoop {
             uncompacted.clear();
         }
         for (Replica replica : List.copyOf(awake)) {
-            replica.tick(config.electionTicks());
+            deliver(replica, to -> to.tick(config.electionTicks()));
             if (look) {
-                replica.look();
+                deliver(replica, Replica::look);
             }
-            touched(replica);
         }
     }
 

@@ -15,11 +15,15 @@ import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.raftstore.api.StateMachine;
 import io.quorate.raftstore.compaction.LogCompaction;
+import io.quorate.raftstore.driver.ReplicaState.Installing;
+import io.quorate.raftstore.driver.ReplicaState.Leaving;
+import io.quorate.raftstore.driver.ReplicaState.Leaving.Step;
+import io.quorate.raftstore.driver.ReplicaState.Running;
 import io.quorate.raftstore.internal.DiskReserve;
 import io.quorate.raftstore.liveness.StoreLiveness;
-import io.quorate.raftstore.log.EntriesItem;
 import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.log.LogRead;
+import io.quorate.raftstore.member.Joining;
 import io.quorate.raftstore.member.MemberChanges;
 import io.quorate.raftstore.member.ReplicaMembers;
 import io.quorate.raftstore.placement.ReplicaProgress;
@@ -29,8 +33,7 @@ import io.quorate.raftstore.raft.Raft;
 import io.quorate.raftstore.raft.message.Entry;
 import io.quorate.raftstore.raft.message.EntryKind;
 import io.quorate.raftstore.raft.message.Message;
-import io.quorate.raftstore.raft.ready.HardState;
-import io.quorate.raftstore.raft.ready.LogMark;
+import io.quorate.raftstore.raft.message.Snapshot;
 import io.quorate.raftstore.raft.ready.RaftRole;
 import io.quorate.raftstore.raft.ready.ReadState;
 import io.quorate.raftstore.raft.ready.Ready;
@@ -41,31 +44,27 @@ import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One replica of a group: drives the core, and hands on what it says to the network, the log writer
-/// and the state machine. Owned by the loop, where not said otherwise.
+/// One replica of a group. It drives the Raft core, and passes the core's output to the network, the log writer and the applier.
+///
+/// In each round the [RaftLoop] first delivers the events that have arrived, which step the core. It then calls [#work] once, which
+/// takes the core's output. The log writer and the applier run on other threads, and answer in later rounds through [#written]
+/// and [#applied].
+///
+/// [ReplicaState] shows the lifecycle. Once the replica [is leaving][#isLeaving], the loop withholds messages, ticks and those
+/// answers. Requests still arrive, so that their callers get a refusal.
+///
+/// The loop's thread owns everything that is not marked otherwise.
 public final class Replica implements Comparable<Replica> {
     private static final Logger logger = LoggerFactory.getLogger(Replica.class);
-
-    /// How often a replica says that it waits for a snapshot.
-    private static final int TICKS_PER_CLAIM = 5;
-
-    /// A leader sends something every few ticks to a member that waits for a snapshot.
-    private static final int UNWANTED_TICKS = 600;
 
     private final GroupId id;
     private final @Nullable NodeId eager;
     private final StateMachine stateMachine;
-
-    /// Whether this node is known never to have had a replica of the group. While it waits for its first snapshot it is then
-    /// like any member that lags. A leader can prove it wrong: an older copy of a disk has no trace of later groups.
-    private volatile boolean isFresh;
-
     private final RaftLoop loop;
     private final Applier applier;
     private final Surroundings around;
@@ -83,56 +82,28 @@ public final class Replica implements Comparable<Replica> {
     private final LogCompaction compaction;
     private final LogMoving moving;
     private final BulkTraffic bulk = new BulkTraffic();
-    private final ReplicaSnapshots snapshots = new ReplicaSnapshots();
+    private final ReplicaWrites writes;
+    private final Joining joining;
     private final OutgoingSnapshots outgoingSnapshots;
 
-    /// The newest hard state that is not with the log writer. One that only tells of a higher commit
-    /// index waits for the next write: nobody was promised anything of it. Not so where members changed:
-    /// replicas that had forgotten after a crash that they vote would never elect a leader. Nor where
-    /// an entry [makes groups][StateMachine#makesGroups].
-    private @Nullable HardState hardStateToWrite;
+    private ReplicaState state = new Running();
 
-    private boolean mustWriteHardState;
-
-    /// What the core was promised to be told when it is durable.
-    private @Nullable LogMark markAwaited;
+    /// The snapshot that was offered to the core in this round. [#work] installs or deletes it.
+    private @Nullable Key offered;
 
     /// The term in which this replica leads; 0 if it does not.
     private long leadingTerm;
 
-    /// Leading, but the first entry of the term is not yet with the state machine.
+    /// Whether the state machine has yet to learn that it leads. It is told after the first entry of the term, because only then
+    /// has it applied all that earlier leaders committed.
     private boolean leadershipUntold;
 
     private Role roleTold = new Role.Follower(0, null);
 
-    /// What is left in the log of an earlier replica here is noted to be gone, before anything else is
-    /// written; 0 if there is nothing.
-    private long destroyFirst;
-
-    /// The snapshot whose end is to be noted in the log.
-    private @Nullable Key endedToWrite;
-
-    /// As of which entry this node is no member any more; 0 while it is. From then on the replica does
-    /// nothing but go.
-    private long leftIndex;
-
-    /// The state machine's data is gone; the log's is to be.
-    private boolean destroyed;
-
-    /// What the lease shown rests on.
+    /// The grounds of the lease that the handle has.
     private @Nullable LeaseGrounds leaseGrounds;
 
     private int ticksSinceOpened;
-    private int ticks;
-
-    private int heardAtTick;
-
-    /// It leaves as soon as the snapshot is installed.
-    private boolean dropWanted;
-
-    /// When, as a newcomer, it last answered that it cannot take entries.
-    private int refusedAtTick = -1;
-
     private boolean dirty;
     private boolean awake;
     private volatile long appliedIndex;
@@ -169,7 +140,6 @@ public final class Replica implements Comparable<Replica> {
             Opening opening) {
         this.id = id;
         this.eager = eager;
-        this.isFresh = isFresh;
         this.stateMachine = stateMachine;
         this.loop = loop;
         this.applier = applier;
@@ -183,16 +153,14 @@ public final class Replica implements Comparable<Replica> {
                 new LogCompaction(
                         id, log, around.config(), around.lookMillis(), this::isLogWorthKeeping);
         this.moving = new LogMoving(this, log);
+        this.writes = new ReplicaWrites(this, moving, opening);
+        this.joining = new Joining(raft, membership, isFresh, this::reportLoss);
         this.outgoingSnapshots = new OutgoingSnapshots(this, raft, log, around);
         this.appliedIndex = opening.appliedIndex();
         this.transfers = new TransferTimer(around.env());
         this.givenIndex = opening.appliedIndex();
-        this.endedToWrite = opening.reinstalled();
-        this.destroyFirst = opening.destroyFirst();
         if (opening.logRestarted()) {
             compaction.restarted(opening.appliedIndex());
-            this.hardStateToWrite = raft.hardState();
-            this.mustWriteHardState = true;
         }
         this.handle = new GroupHandle(this, loop, around, currentStatus());
         log.fetchWith(read -> loop.fetch(this, read));
@@ -226,9 +194,9 @@ public final class Replica implements Comparable<Replica> {
         return bulk;
     }
 
-    /// For any thread.
+    /// For any thread. See [Joining].
     public boolean isFresh() {
-        return isFresh;
+        return joining.isFresh();
     }
 
     /// For the applier, which is the only one to call it.
@@ -257,13 +225,13 @@ public final class Replica implements Comparable<Replica> {
         return appliedIndex < Math.min(foundIndex, handle.status().lastIndex());
     }
 
-    /// A newcomer without a leader is not behind: nobody may want it any more.
+    /// A replica that is joining and has no leader is not behind, because its group may not want it any more.
     ReplicaProgress progress() {
         boolean isBehind =
                 membership.isNewcomer()
                         ? leader() != null
                         : leader() == null
-                                || snapshots.isInstalling()
+                                || isInstalling()
                                 || raft.commitIndex() - appliedIndex > ReplicaProgress.LAG_MAX;
         return new ReplicaProgress(
                 isBehind,
@@ -293,37 +261,31 @@ public final class Replica implements Comparable<Replica> {
 
     /// Whether ticks can be left out until something happens; notes it if so.
     boolean fallAsleep() {
-        if (leftIndex > 0
-                || (raft.isQuiet()
-                        && !snapshots.isInstalling()
-                        && !reads.isAsking()
-                        && membership.isSettled())) {
-            awake = false;
-        }
+        boolean isIdle =
+                switch (state) {
+                    case Running _ -> raft.isQuiet() && !reads.isAsking() && membership.isSettled();
+                    case Installing _ -> false;
+                    case Leaving _ -> true;
+                };
+        awake &= !isIdle;
         return !awake;
     }
 
     /// Whether a [#look] may yet shorten the log.
     boolean hasLogToCompact() {
-        return leftIndex == 0 && !compaction.isDone();
+        return !isLeaving() && !compaction.isDone();
     }
 
-    /// What stores promise each other changed.
-    public void supportChanged() {
-        if (leftIndex == 0) {
-            raft.supportChanged();
-        }
+    /// Tells the core that the support between stores has changed.
+    void supportChanged() {
+        raft.supportChanged();
     }
 
     /// One tick. The first of the voters tries to lead as soon as the group is opened, so that a new
     /// group need not wait for an election timeout; pre-votes make that harmless where there is a
     /// leader.
     void tick(int eagerTicks) {
-        if (leftIndex > 0) {
-            return;
-        }
         raft.tick();
-        ticks++;
         if (transfers.isReelectionDue(raft.hasLostLeaseToTransfer(), hasNoWriteInFlight())) {
             handle.reelect();
         }
@@ -331,10 +293,7 @@ public final class Replica implements Comparable<Replica> {
             // The question to the leader, or its answer, may be lost.
             raft.readIndex(reads.lastAsked());
         }
-        NodeId leader = leader();
-        if (membership.isNewcomer() && !isFresh && ticks % TICKS_PER_CLAIM == 0 && leader != null) {
-            membership.claim(leader);
-        }
+        joining.tick();
         if (ticksSinceOpened < eagerTicks) {
             ticksSinceOpened++;
             if (raft.leader() == Raft.NONE
@@ -347,13 +306,11 @@ public final class Replica implements Comparable<Replica> {
     }
 
     void receive(GroupMessages batch) {
-        if (leftIndex > 0) {
-            return;
-        }
-        heardAtTick = ticks;
+        joining.heard();
         compaction.heard(batch.unneededIndex());
         for (Message message : batch.messages()) {
-            if (message.to() == raft.id() && leftIndex == 0) {
+            // An earlier message of the batch may have made the replica leave.
+            if (message.to() == raft.id() && !isLeaving()) {
                 receive(message);
             }
         }
@@ -377,7 +334,7 @@ public final class Replica implements Comparable<Replica> {
         }
         bulk.received(message);
         if (membership.isNewcomer()) {
-            receiveAsNewcomer(message);
+            joining.receive(message);
             return;
         }
         if (message instanceof Message.VoteRequest) {
@@ -393,60 +350,9 @@ public final class Replica implements Comparable<Replica> {
         }
     }
 
-    /// The log ends before what this replica acknowledged. It goes, with all that it has, which the
-    /// leader has too; as it finds nothing left, the node then joins the group as somebody new.
-    private void forgot(long acknowledged) {
-        reportLoss(acknowledged);
-        leave(acknowledged);
-    }
-
-    private void reportLoss(long acknowledged) {
-        logger.error(
-                "replica joins anew, the disk lost what was synced group={} acknowledged={} has={}",
-                id,
-                acknowledged,
-                raft.lastIndex());
-        around.metrics().forgetfulReplicas().increment();
-    }
-
-    /// Whoever waits for its first snapshot may have been here before, and have promised what it does not
-    /// know any more: it gives no vote, and takes nobody's word for what it has. Nor is it filled from
-    /// the beginning of the log, which does not say who belonged to the group at first. Its answer to a
-    /// heartbeat confirms no read: it may have voted for a newer leader.
-    ///
-    /// A fresh one votes: otherwise a region could never elect a leader if most of its members had skipped its split.
-    private void receiveAsNewcomer(Message message) {
-        if (isFresh && message instanceof Message.VoteRequest) {
-            raft.step(message);
-        } else if (message instanceof Message.Append append && append.index() > 0) {
-            // Once a tick is enough to be found out: a leader that believes in what was
-            // acknowledged
-            // here answers each refusal with the same entries.
-            if (refusedAtTick != ticks) {
-                refusedAtTick = ticks;
-                raft.step(message);
-            }
-        } else if (message instanceof Message.Heartbeat heartbeat) {
-            // A heartbeat commits no more than its receiver has acknowledged.
-            if (isFresh && heartbeat.commit() > raft.lastIndex()) {
-                isFresh = false;
-                reportLoss(heartbeat.commit());
-            }
-            raft.step(
-                    new Message.Heartbeat(
-                            heartbeat.from(),
-                            heartbeat.to(),
-                            heartbeat.term(),
-                            Math.min(heartbeat.commit(), raft.lastIndex()),
-                            0));
-        }
-    }
-
     void fetched(LogRead read) {
-        if (leftIndex == 0) {
-            log.fetched(read);
-            raft.entriesFetched();
-        }
+        log.fetched(read);
+        raft.entriesFetched();
     }
 
     /// A member says that it knows nothing of the group.
@@ -461,63 +367,13 @@ public final class Replica implements Comparable<Replica> {
         membership.evict(node, appliedIndex);
     }
 
-    /// Somebody says that this node is no member as of an entry. Where the log here goes further, it may
-    /// have become one again since, and what it acknowledged may count.
-    void removed(long index) {
-        if (!membership.isNewcomer()
-                && raft.lastIndex() <= index
-                && !snapshots.isInstalling()
-                && hasHandedOnCommitted()) {
-            leave(index);
-        }
-    }
-
-    /// Until then the log is neither replaced nor given up: its entries may make groups that count on this node.
-    private boolean hasHandedOnCommitted() {
-        return givenIndex >= raft.commitIndex();
-    }
-
-    /// See [io.quorate.raftstore.RaftStore#drop].
-    void drop() {
-        dropWanted = true;
-        if (!snapshots.isInstalling()) {
-            leave(Math.max(1, raft.commitIndex()));
-        }
-    }
-
-    /// See [io.quorate.raftstore.RaftStore#dropIfUnwanted].
-    void dropIfUnwanted() {
-        if (membership.isNewcomer()
-                && !snapshots.isInstalling()
-                && ticks - heardAtTick >= UNWANTED_TICKS) {
-            drop();
-        }
-    }
-
-    private void leave(long index) {
-        if (leftIndex > 0) {
-            return;
-        }
-        leftIndex = index;
-        close();
-        follow();
-        handle.lease(null);
-        handle.show(currentStatus());
-        loop.apply(new Applier.Work.Destroy(this));
-    }
-
-    /// The state machine's data is gone, durably.
-    void machineDestroyed() {
-        destroyed = true;
-    }
-
     void propose(LoopEvent.Proposed proposal) {
         bulk.proposed(proposal.data().length());
         proposer.add(proposal);
     }
 
     void read(boolean anywhere, Promise<ReadResult> promise) {
-        if (leadingTerm == 0 && (!anywhere || leader() == null || leftIndex > 0)) {
+        if (leadingTerm == 0 && (!anywhere || leader() == null || isLeaving())) {
             promise.complete(new ReadResult.NotLeader(leader()));
         } else {
             reads.add(promise);
@@ -549,7 +405,7 @@ public final class Replica implements Comparable<Replica> {
 
     /// A write in flight would end with an unknown outcome, so it postpones the re-election.
     void reelect() {
-        if (leftIndex == 0 && hasNoWriteInFlight()) {
+        if (hasNoWriteInFlight()) {
             raft.regainLease();
         }
     }
@@ -559,13 +415,13 @@ public final class Replica implements Comparable<Replica> {
     }
 
     void changeMembers(LoopEvent.MembersAsked asked) {
-        if (leftIndex > 0 || leadingTerm == 0 || asked.expectedTerm() != leadingTerm) {
+        if (leadingTerm == 0 || asked.expectedTerm() != leadingTerm) {
             asked.promise().complete(new ProposeResult.NotLeader(leader()));
             return;
         }
         if (asked.change().adds() && log.firstIndex() == 1) {
-            // Who is new must not be filled from the log alone: it does not say who was there
-            // first. The entry goes even if a member that is down may still need it.
+            // A new member needs a snapshot, because the log does not name the first members.
+            // So the first entry is compacted, even if a member that is down still needs it.
             compaction.heard(1);
             loop.apply(new Applier.Work.MakeDurable(this));
             asked.promise().complete(new ProposeResult.Busy());
@@ -581,17 +437,14 @@ public final class Replica implements Comparable<Replica> {
                 leader());
     }
 
-    /// What was handed to the log writer is durable: others may be told, unless it tells of a snapshot
-    /// that is not installed yet.
+    /// Continues after a write has become durable: updates the log's index, and releases the messages that waited for it.
     void written(WriteTask.Release release, Mail outgoing) {
         if (release.begun() != null || release.entries() != null) {
             moving.written();
         }
-        if (leftIndex > 0) {
-            return;
-        }
         if (release.begun() != null) {
             log.beganSnapshot(release.begun().index(), release.begun().term());
+            installation().hasWorker = true;
             loop.apply(new Applier.Work.Install(this, release.begun()));
         }
         if (release.ended() != null) {
@@ -601,8 +454,8 @@ public final class Replica implements Comparable<Replica> {
         if (release.entries() != null) {
             log.appended(release.entries());
         }
-        if (snapshots.isInstalling()) {
-            snapshots.hold(release.gated());
+        if (state instanceof Installing installing) {
+            installing.held.addAll(release.gated());
         } else {
             pass(release.gated(), outgoing);
         }
@@ -621,9 +474,10 @@ public final class Replica implements Comparable<Replica> {
         }
     }
 
-    /// The state machine went on. What it holds durably, and no member needs any more, leaves the log.
+    /// Takes the applier's report. Entries that are durably applied, and that no member needs, leave the log. A report that arrives
+    /// during an installation describes the state that is being replaced, and is ignored.
     void applied(long index, long durable) {
-        if (snapshots.isInstalling() || leftIndex > 0) {
+        if (isInstalling()) {
             return;
         }
         if (index > raft.appliedIndex()) {
@@ -638,15 +492,12 @@ public final class Replica implements Comparable<Replica> {
     }
 
     /// Now and then: finds out how much of the log is still needed.
-    public void look() {
-        if (leftIndex > 0) {
-            return;
-        }
+    void look() {
         membership.look(appliedIndex);
         List<PeerStatus> peers = raft.peers();
         outgoingSnapshots.look(peers);
         long unneededBefore = compaction.unneededIndex();
-        switch (compaction.look(peers, snapshots.isInstalling(), appliedIndex)) {
+        switch (compaction.look(peers, isInstalling(), appliedIndex)) {
             case NOTHING -> {}
             case NEWS -> loop.apply(new Applier.Work.AskDurable(this));
             case FLUSH -> loop.apply(new Applier.Work.MakeDurable(this));
@@ -657,9 +508,9 @@ public final class Replica implements Comparable<Replica> {
         }
     }
 
-    /// Old segments are there for few others than this group.
+    /// Frees old segments that few other groups need: moves this group's entries, or has them flushed if they are too many.
     void holdsUpLog() {
-        if (leftIndex == 0 && !moving.want()) {
+        if (!moving.want()) {
             loop.apply(new Applier.Work.MakeDurable(this));
         }
     }
@@ -672,11 +523,6 @@ public final class Replica implements Comparable<Replica> {
         return givenIndex;
     }
 
-    /// Whether the state machine is neither being replaced nor destroyed.
-    boolean hasState() {
-        return leftIndex == 0 && !snapshots.isInstalling() && !membership.isNewcomer();
-    }
-
     /// Whether a member that returns is better served by the log than by a snapshot, and the store can afford to keep it.
     private boolean isLogWorthKeeping() {
         return LogCompaction.isCheaperThanSnapshot(log.bytes(), stateMachine.lastMeasuredBytes())
@@ -684,58 +530,40 @@ public final class Replica implements Comparable<Replica> {
                 && (moving.isSmall() || around.hasLogRoom().getAsBoolean());
     }
 
-    /// A whole snapshot lies here for this replica.
-    void snapshotArrived(Message.InstallSnapshot install) {
-        Key key = new Key(id, install.snapshot().index(), install.snapshot().term());
-        if (leftIndex > 0) {
-            loop.drop(key);
-            return;
-        }
-        if (snapshots.isInstalling(key) || install.to() != raft.id()) {
-            return;
-        }
-        if (hasHandedOnCommitted() && snapshots.arrive(key)) {
-            raft.step(install);
-        } else {
-            loop.drop(key);
-        }
-    }
-
-    /// The state machine was replaced by a snapshot, durably.
-    void installed(Key key, Mail outgoing) {
-        pass(snapshots.end(), outgoing);
-        appliedIndex = key.index();
-        givenIndex = key.index();
-        compaction.installed(key.index());
-        membership.installed();
-        raft.snapshotDurable(key.index());
-        endedToWrite = key;
-        follow();
-        if (dropWanted) {
-            drop();
-        }
-    }
-
-    /// Hands on all that the core wants done.
+    /// Ends a round: gives the core the new requests, hands on its output, and publishes the replica's status.
     void work(WriteTask task) {
         dirty = false;
-        if (leftIndex > 0) {
-            close();
-            if (destroyed) {
-                task.batch().destroy(id, leftIndex);
-                task.releases().add(WriteTask.Release.ofDestruction(this));
-                destroyed = false;
-            }
+        if (state instanceof Leaving leaving) {
+            continueLeaving(leaving, task);
             return;
         }
-        if (destroyFirst > 0) {
-            task.batch().destroy(id, destroyFirst);
-            task.batch().hardState(id, raft.hardState());
-            destroyFirst = 0;
-        }
-        if (!snapshots.isInstalling()) {
+        writes.destroyPredecessor(raft, task);
+        if (!isInstalling()) {
             moving.write(task);
         }
+        submitRequests();
+        while (raft.hasReady()) {
+            handOn(raft.ready(), task);
+        }
+        log.dropFetched();
+        awaitsWrites = !hasHandedOnCommitted();
+        if (offered != null) {
+            // The core did not accept it.
+            loop.drop(offered);
+            offered = null;
+        }
+        writes.addSnapshotEnd(task);
+        reads.applied(appliedIndex);
+        compaction.write(task.batch());
+        showLease();
+        if (reads.mustAsk(givenIndex)) {
+            loop.apply(new Applier.Work.AskDurable(this));
+        }
+        handle.show(currentStatus());
+    }
+
+    /// Gives the core the proposals and reads of this round.
+    private void submitRequests() {
         if (!isOracle() && around.reserve().isExhausted()) {
             proposer.refuse(new ProposeResult.DiskFull());
         }
@@ -748,43 +576,20 @@ public final class Replica implements Comparable<Replica> {
                 raft.readIndex(context);
             }
         }
-        while (raft.hasReady()) {
-            handOn(raft.ready(), task);
-        }
-        log.dropFetched();
-        awaitsWrites = !hasHandedOnCommitted();
-        Key unwanted = snapshots.takeUnwanted();
-        if (unwanted != null) {
-            loop.drop(unwanted);
-        }
-
-        if (endedToWrite != null) {
-            task.batch().endSnapshot(id, endedToWrite.index());
-            task.releases().add(WriteTask.Release.ofEnd(this, endedToWrite));
-            endedToWrite = null;
-        }
-        reads.applied(appliedIndex);
-        compaction.write(task.batch());
-        showLease();
-        if (reads.mustAsk(givenIndex)) {
-            loop.apply(new Applier.Work.AskDurable(this));
-        }
-        handle.show(currentStatus());
     }
 
     /// The oracle's group is left out: it is never idle, and nothing relies on its recorded commit index.
     boolean hasUnrecordedCommit() {
-        return hardStateToWrite != null && !isOracle();
+        return writes.hasHardState() && !isOracle();
     }
 
     /// Writes the commit index now instead of with the next entries. After [#work]. False for a replica that is leaving:
     /// it writes nothing more, but a crash may still keep its data.
     boolean recordCommit(WriteTask task) {
-        if (hardStateToWrite != null && leftIndex == 0) {
-            task.batch().hardState(id, hardStateToWrite);
-            hardStateToWrite = null;
+        if (!isLeaving()) {
+            writes.addHardState(task);
         }
-        return hardStateToWrite == null;
+        return !writes.hasHardState();
     }
 
     private void showLease() {
@@ -795,7 +600,7 @@ public final class Replica implements Comparable<Replica> {
         }
     }
 
-    /// The store stops.
+    /// Answers all proposals and reads that wait, because the store stops or the replica leaves.
     public void close() {
         proposer.close();
         reads.close();
@@ -832,54 +637,25 @@ public final class Replica implements Comparable<Replica> {
         }
     }
 
-    /// A granted pre-vote promises nothing. Behind a slow sync it would arrive after others have begun to campaign.
+    /// Whether a gated message may go before the log is synced. A granted pre-vote promises nothing, and behind a slow sync it would
+    /// arrive after others have begun to campaign.
     private boolean skipsLog(Message message) {
         return message instanceof Message.VoteReply reply
                 && reply.preVote()
                 && !reply.rejected()
-                && !snapshots.isInstalling();
+                && !isInstalling();
     }
 
     private void handToWriter(Ready ready, WriteTask task) {
-        if (ready.hardState() != null) {
-            hardStateToWrite = ready.hardState();
-        }
-        if (mustRecordCommit(ready.committed())) {
-            mustWriteHardState = true;
-            task.makeBarrier();
-        }
         compaction.write(task.batch());
-        Key begun = null;
-        if (ready.snapshot() != null) {
-            begun = snapshots.begin(ready.snapshot());
-            task.batch().beginSnapshot(id, begun.index(), begun.term());
-        }
-        EntriesItem entries = null;
-        if (!ready.entries().isEmpty()) {
-            entries = task.batch().append(id, ready.entries());
-        }
-        if (hardStateToWrite != null && (ready.mustSync() || mustWriteHardState)) {
-            task.batch().hardState(id, hardStateToWrite);
-            hardStateToWrite = null;
-            mustWriteHardState = false;
-        }
-        if (begun != null || entries != null) {
-            moving.writes();
-        }
-        List<Message> gated = passPromises(ready.gated(), task);
-        LogMark mark = Objects.equals(ready.logMark(), markAwaited) ? null : ready.logMark();
-        if (begun != null || entries != null || !gated.isEmpty() || mark != null) {
-            task.releases()
-                    .add(new WriteTask.Release(this, begun, entries, gated, mark, null, false));
-            markAwaited = ready.logMark();
-        }
+        Key begun = ready.snapshot() == null ? null : beginInstall(ready.snapshot());
+        writes.add(ready, begun, passPromises(ready.gated(), task), task);
     }
 
-    /// Lets the log writer tell other stores what they are promised, as soon as it is durable. Returns
-    /// what has to come back here first: promises to the replica itself, and those that speak of a
-    /// snapshot which is still to be installed.
+    /// Gives the log writer the acknowledgements and votes for other stores, which it sends right after its sync. Returns those
+    /// that must come back to the loop instead: the replica's messages to itself, and all of them during an installation.
     private List<Message> passPromises(List<Message> gated, WriteTask task) {
-        if (snapshots.isInstalling()) {
+        if (isInstalling()) {
             return gated;
         }
         List<Message> own = new ArrayList<>(1);
@@ -923,15 +699,6 @@ public final class Replica implements Comparable<Replica> {
         }
     }
 
-    private boolean mustRecordCommit(List<Entry> committed) {
-        for (Entry entry : committed) {
-            if (entry.kind() != EntryKind.NORMAL || stateMachine.makesGroups(entry.data())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     private CommittedEntry changeMembers(Entry entry) {
         membership.apply(entry);
         return new CommittedEntry(
@@ -943,7 +710,7 @@ public final class Replica implements Comparable<Replica> {
         leadingTerm = raft.term();
         leadershipUntold = true;
         if (reads.isAsking()) {
-            // Whoever was asked before does not lead any more.
+            // The former leader will not answer the reads that this replica sent it.
             raft.readIndex(reads.lastAsked());
         }
         around.metrics().leaderChanges().increment();
@@ -958,7 +725,7 @@ public final class Replica implements Comparable<Replica> {
 
             membership.follow();
         }
-        if (snapshots.isInstalling()) {
+        if (isInstalling()) {
             // The state machine is being replaced, and is told afterwards.
             return;
         }
@@ -993,5 +760,170 @@ public final class Replica implements Comparable<Replica> {
                 appliedIndex,
                 raft.lastIndex(),
                 membership.members());
+    }
+
+    // The lifecycle: only the methods from here on change `state`.
+
+    boolean isLeaving() {
+        return state instanceof Leaving;
+    }
+
+    private boolean isInstalling() {
+        return state instanceof Installing;
+    }
+
+    private Installing installation() {
+        if (state instanceof Installing installing) {
+            return installing;
+        }
+        throw Check.unreachable("an installation continues only after it has begun");
+    }
+
+    /// Whether the state machine is neither being replaced nor destroyed.
+    boolean hasState() {
+        return state instanceof Running && !membership.isNewcomer();
+    }
+
+    /// Offers the core a snapshot whose file is complete, or deletes the file if the replica cannot take it now. A sender that
+    /// retries may announce the same file twice, and the second announcement must not delete what the first one installs.
+    void snapshotArrived(Message.InstallSnapshot install) {
+        Key key = new Key(id, install.snapshot().index(), install.snapshot().term());
+        boolean isInUse =
+                switch (state) {
+                    case Running _ -> key.equals(offered);
+                    case Installing installing -> key.equals(installing.snapshot);
+                    case Leaving leaving -> leaving.step() == Step.AWAITING_INSTALL;
+                };
+        if (isInUse || install.to() != raft.id()) {
+            return;
+        }
+        if (state instanceof Running && offered == null && hasHandedOnCommitted()) {
+            offered = key;
+            raft.step(install);
+        } else {
+            loop.drop(key);
+        }
+    }
+
+    /// The core has accepted the snapshot that was offered.
+    private Key beginInstall(Snapshot snapshot) {
+        Key key = Check.present(offered, "a snapshot is installed that arrived before");
+        Check.that(
+                key.index() == snapshot.index() && key.term() == snapshot.term(),
+                "the snapshot at %d is installed as index %d",
+                key.index(),
+                snapshot.index());
+        offered = null;
+        state = new Installing(key);
+        return key;
+    }
+
+    /// The state machine was replaced by a snapshot, durably.
+    void installed(Key key, Mail outgoing) {
+        if (state instanceof Leaving leaving) {
+            destroyMachine(leaving.index());
+            return;
+        }
+        Installing ended = installation();
+        state = new Running();
+        pass(ended.held, outgoing);
+        appliedIndex = key.index();
+        givenIndex = key.index();
+        compaction.installed(key.index());
+        membership.installed();
+        raft.snapshotDurable(key.index());
+        writes.installed(key);
+        follow();
+        if (ended.isDropWanted) {
+            drop();
+        }
+    }
+
+    /// Leaves on another member's notice that this node was removed as of an entry, unless the notice may be stale:
+    ///
+    /// 1. The node is removed, and the notice is delayed.
+    /// 2. The node is added again. It joins, installs a snapshot or acknowledges later entries, and the leader counts on those.
+    /// 3. The notice arrives. Leaving now would lose what the replica has acknowledged.
+    void removed(long index) {
+        if (!membership.isNewcomer()
+                && raft.lastIndex() <= index
+                && !isInstalling()
+                && hasHandedOnCommitted()) {
+            leave(index);
+        }
+    }
+
+    /// Whether the applier has been given all committed entries. Until then the log is neither replaced nor deleted, because one of
+    /// them may be a split whose new groups count on this node.
+    private boolean hasHandedOnCommitted() {
+        return givenIndex >= raft.commitIndex();
+    }
+
+    /// See [io.quorate.raftstore.RaftStore#drop].
+    void drop() {
+        if (state instanceof Installing installing) {
+            installing.isDropWanted = true;
+        } else {
+            leave(Math.max(1, raft.commitIndex()));
+        }
+    }
+
+    /// See [io.quorate.raftstore.RaftStore#dropIfUnwanted].
+    void dropIfUnwanted() {
+        if (state instanceof Running && joining.isUnwanted()) {
+            drop();
+        }
+    }
+
+    /// Leaves because the log ends before an entry that this replica has acknowledged. The leader has all of its data, and the node
+    /// later joins the group as a new member.
+    private void forgot(long acknowledged) {
+        reportLoss(acknowledged);
+        leave(acknowledged);
+    }
+
+    private void reportLoss(long acknowledged) {
+        logger.error(
+                "replica joins anew, the disk lost what was synced group={} acknowledged={} has={}",
+                id,
+                acknowledged,
+                raft.lastIndex());
+        around.metrics().forgetfulReplicas().increment();
+    }
+
+    private void leave(long index) {
+        Check.that(!isLeaving(), "a replica leaves once");
+        close();
+        follow();
+        handle.lease(null);
+        handle.show(currentStatus());
+        if (state instanceof Installing installing && installing.hasWorker) {
+            state = new Leaving(index, Step.AWAITING_INSTALL);
+        } else {
+            destroyMachine(index);
+        }
+    }
+
+    private void destroyMachine(long index) {
+        state = new Leaving(index, Step.DESTROYING_MACHINE);
+        loop.apply(new Applier.Work.Destroy(this));
+    }
+
+    /// The state machine's data is gone, durably.
+    void machineDestroyed() {
+        if (!(state instanceof Leaving leaving)) {
+            throw Check.unreachable("only a replica that leaves is destroyed");
+        }
+        state = new Leaving(leaving.index(), Step.MACHINE_DESTROYED);
+    }
+
+    /// Refuses the requests of this round, and writes the tombstone when that is due.
+    private void continueLeaving(Leaving leaving, WriteTask task) {
+        close();
+        if (leaving.step() == Step.MACHINE_DESTROYED) {
+            task.batch().destroy(id, leaving.index());
+            task.releases().add(WriteTask.Release.ofDestruction(this));
+            state = new Leaving(leaving.index(), Step.WRITING_TOMBSTONE);
+        }
     }
 }
