@@ -23,10 +23,10 @@ record DeletionScans(ReplicaContext context, RegionMachine machine) {
     }
 
     private void scan(EngineBatch batch) {
-        long replacements = machine.replacements();
+        long stamp = machine.lifecycle().stamp();
         try (DeadSpans.Reader dead = machine.cache().dead().register(new LongAdder());
                 EngineSnapshot snapshot = context.engine().snapshot()) {
-            if (replacements % 2 == 0 && machine.replacements() == replacements) {
+            if (machine.lifecycle().isValid(stamp)) {
                 DeletionScan.run(
                         dead.over(snapshot),
                         machine.descriptor().range(),

@@ -178,7 +178,7 @@ final class ReadPipeline {
     private RegionReply getOnce(RegionRequest.Get request, Timestamp visible, Deadline deadline) {
         ReadView view = view(visible, request.resolved(), request.committed());
         CachedRows.Reader cached = machine.cache().rows().reader();
-        long replacements = machine.replacements();
+        long stamp = machine.lifecycle().stamp();
         RegionError refusal =
                 admit(
                         request.header(),
@@ -195,8 +195,7 @@ final class ReadPipeline {
         PointReads.Found found =
                 PointReads.readCached(request.keys(), request.bytesMax(), view, cached);
         if (found != null) {
-            return checked(
-                    request.header(), replacements, () -> values(request, visible, () -> found));
+            return checked(request.header(), stamp, () -> values(request, visible, () -> found));
         }
         try (EngineSnapshot snapshot = context.engine().snapshot()) {
             Supplier<PointReads.Found> stored =
@@ -208,7 +207,7 @@ final class ReadPipeline {
                                     request.bytesMax(),
                                     view,
                                     cached);
-            return checked(request.header(), replacements, () -> values(request, visible, stored));
+            return checked(request.header(), stamp, () -> values(request, visible, stored));
         }
     }
 
@@ -512,13 +511,13 @@ final class ReadPipeline {
             Supplier<ReadGuard.@Nullable Publication> obstacle,
             Deadline deadline,
             Function<EngineSnapshot, RegionReply> answer) {
-        long replacements = machine.replacements();
+        long stamp = machine.lifecycle().stamp();
         RegionError refusal = admit(header, read, obstacle, deadline);
         if (refusal != null) {
             return refusal;
         }
         try (EngineSnapshot snapshot = context.engine().snapshot()) {
-            return checked(header, replacements, () -> answer.apply(snapshot));
+            return checked(header, stamp, () -> answer.apply(snapshot));
         }
     }
 
@@ -537,10 +536,9 @@ final class ReadPipeline {
 
     /// The steps after the snapshot.
     ///
-    /// @param replacements the machine's count from before [#admit]
-    private RegionReply checked(
-            RegionHeader header, long replacements, Supplier<RegionReply> answer) {
-        if (replacements % 2 != 0 || machine.replacements() != replacements) {
+    /// @param stamp of the machine's lifecycle, from before [#admit]
+    private RegionReply checked(RegionHeader header, long stamp, Supplier<RegionReply> answer) {
+        if (!machine.lifecycle().isValid(stamp)) {
             return new RegionError.ServerBusy("the replica is being replaced or removed");
         }
         RegionError moved = routing.moved(header);
@@ -549,7 +547,7 @@ final class ReadPipeline {
         }
         RegionReply reply = answer.get();
         // A merge meanwhile may have widened the read to keys that the snapshot has only in part.
-        return machine.replacements() == replacements
+        return machine.lifecycle().isValid(stamp)
                 ? reply
                 : new RegionError.ServerBusy("the region changed during the read");
     }

@@ -29,6 +29,7 @@ import io.quorate.region.mvcc.RecordTimes;
 import io.quorate.region.mvcc.Retention;
 import io.quorate.region.replica.concurrency.InstallBarrier;
 import io.quorate.region.replica.state.ChangeIndex;
+import io.quorate.region.replica.state.MachineLifecycle;
 import io.quorate.region.replica.state.MergedReplicas;
 import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.replica.state.RegionRecords.Applied;
@@ -49,6 +50,8 @@ import org.jspecify.annotations.Nullable;
 /// Applies a region's log to the engine. Entries that come together become one batch, which holds
 /// the mark of the last of them as well, so data and mark are never apart, not even after a crash.
 /// The batches of several regions are written as one if they hold nothing but writes.
+///
+/// [MachineLifecycle] says when the replica's data may be read and written, and [SnapshotInstaller] replaces that data.
 final class RegionMachine implements BatchingMachine {
     /// A batch ends after the entry that brings it to this size. A short write may move a value of several kilobytes.
     private static final int BATCH_WRITES_MAX = 2_048;
@@ -59,7 +62,8 @@ final class RegionMachine implements BatchingMachine {
     private final VersionEngine engine;
     private final StoreRanges ranges;
     private final MergedReplicas merged;
-    private final InstallBarrier installs;
+    private final MachineLifecycle lifecycle = new MachineLifecycle();
+    private final SnapshotInstaller installer;
     private final ReplicaCache cache;
     private final RecordTimes recordTimes;
     private final LockRemovals lockRemovals;
@@ -67,7 +71,7 @@ final class RegionMachine implements BatchingMachine {
     private final ChangeIndex changes;
     private final Listener listener;
 
-    /// Written by the applying thread only.
+    /// Written by the applying thread, or by the installing one while nothing is applied.
     private volatile RegionDescriptor descriptor;
 
     /// The regions this one was cut into last, as they were born: for clients that come with an older
@@ -77,19 +81,12 @@ final class RegionMachine implements BatchingMachine {
     private volatile Retention retention;
     private volatile Applied applied;
     private final AtomicLong durableIndex = new AtomicLong();
-    private final AtomicLong replacements = new AtomicLong();
     private volatile @Nullable Membership members;
 
     /// Written before the descriptor: a reader that sees the version of a freeze sees the freeze.
     private volatile MergeState mergeState;
 
     private volatile @Nullable RegionId partner;
-
-    /// Nothing is applied or installed any more. Written under a lock of `merged`, as `isMergedAway`.
-    private volatile boolean isStopped;
-
-    /// The keys are another replica's now.
-    private volatile boolean isMergedAway;
 
     /// Told by the applying thread, in log order; must not block.
     interface Listener {
@@ -163,7 +160,7 @@ final class RegionMachine implements BatchingMachine {
         this.engine = context.engine();
         this.ranges = context.ranges();
         this.merged = context.merged();
-        this.installs = context.installs();
+        this.installer = new SnapshotInstaller(context, this, listener);
         this.cache = new ReplicaCache(context.columnCache(), context.rowCache());
         this.lockRemovals = new LockRemovals(engine, context.deferred());
         this.size = new RegionSize(engine);
@@ -233,20 +230,8 @@ final class RegionMachine implements BatchingMachine {
         partner = region;
     }
 
-    /// Under the exclusive lock of [MergedReplicas].
-    void mergedAway() {
-        isMergedAway = true;
-        stop();
-    }
-
-    private void stop() {
-        isStopped = true;
-        replacements.updateAndGet(count -> count | 1);
-    }
-
-    /// Odd while a snapshot is installed, and from when the replica has stopped. A merge raises it by two.
-    long replacements() {
-        return replacements.get();
+    MachineLifecycle lifecycle() {
+        return lifecycle;
     }
 
     Retention retention() {
@@ -275,7 +260,7 @@ final class RegionMachine implements BatchingMachine {
                     "what is durable stays so: index %s after %s",
                     persisted.index(),
                     before);
-            durableIndex.accumulateAndGet(persisted.index(), Math::max);
+            raiseDurableIndex(persisted.index());
         }
     }
 
@@ -341,7 +326,7 @@ final class RegionMachine implements BatchingMachine {
         return wanted == null ? null : wanted.group();
     }
 
-    /// A store that gave up a frozen replica could not apply its merge.
+    /// A frozen region keeps its members, because a store that gave up its replica could not apply the merge.
     @Override
     public boolean acceptsMemberChanges() {
         return !mergeState.isFrozen();
@@ -360,25 +345,40 @@ final class RegionMachine implements BatchingMachine {
         return new RegionSnapshot(engine.snapshot(), label, applied, current);
     }
 
-    /// Regions of a store never overlap. A snapshot of a region that a split made here waits until
-    /// the split is applied to the region that still has its keys. One of a region that has grown replaces what it took over.
     @Override
     public @Nullable String refusal(ByteSlice label) {
-        RegionDescriptor offered = RegionSnapshot.Label.decode(label).region();
-        if (isStopped) {
-            return offered.id() + " is being removed here";
-        }
-        RegionId other = ranges.reserve(offered, owner -> merged.yieldsTo(owner, offered));
-        return other == null ? null : other + " still has keys of " + offered.id() + " here";
+        return installer.reserve(RegionSnapshot.Label.decode(label).region());
     }
 
-    /// The records go first: a crash leaves either a whole region or data that belongs to none.
+    @Override
+    public void install(SnapshotSource snapshot) {
+        installer.install(snapshot);
+    }
+
+    /// Publishes the state of a snapshot whose data and records are in the engine.
+    void adopt(RegionSnapshot.Label label, Applied reached, Membership current) {
+        mergeState = label.mergeState();
+        descriptor = label.region();
+        ranges.endInstall(descriptor);
+        size.invalidate();
+        lastDivision = List.of();
+        retention = label.retention();
+        applied = reached;
+        members = current;
+    }
+
+    void raiseDurableIndex(long index) {
+        durableIndex.accumulateAndGet(index, Math::max);
+    }
+
+    /// Deletes the replica, except for data that a merge has given to another one. The records go first, so a crash leaves either a
+    /// whole region or data that belongs to none.
     @Override
     public void destroy() {
         merged.shared().lock();
         try {
-            stop();
-            if (!isMergedAway) {
+            lifecycle.stop();
+            if (!lifecycle.isMergedAway()) {
                 // A replica that joined before its split was applied here has records that it never
                 // read.
                 RegionDescriptor stored = RegionRecords.descriptor(engine, descriptor.id());
@@ -396,98 +396,6 @@ final class RegionMachine implements BatchingMachine {
         }
         engine.flush();
         listener.destroyed();
-    }
-
-    /// The old records of the region stay until the new ones are written, last: a crash leaves a region
-    /// that is opened, and replaced again before anybody reads it.
-    @Override
-    public void install(SnapshotSource snapshot) {
-        RegionSnapshot.Label label = RegionSnapshot.Label.decode(snapshot.label());
-        recordTimes.addAll(label.newest());
-        installs.beginInstall();
-        try {
-            if (beginInstall(snapshot, label)) {
-                RegionSnapshot.clear(engine, descriptor.range());
-                RegionSnapshot.clear(engine, label.region().range());
-                RegionSnapshot.write(engine, snapshot);
-                endInstall(snapshot, label);
-            }
-        } finally {
-            installs.endInstall();
-        }
-    }
-
-    /// Removes the replicas that the snapshot replaces. False if nothing is left to do.
-    private boolean beginInstall(SnapshotSource snapshot, RegionSnapshot.Label label) {
-        RegionDescriptor region = label.region();
-        List<RegionId> replaced;
-        merged.exclusive().lock();
-        try {
-            if (isStopped) {
-                return false;
-            }
-            replacements.incrementAndGet();
-            cache.beginWrite(List::of);
-            if (mergeState.isFrozen() && region.epoch().version() == descriptor.epoch().version()) {
-                // The same data, which the target may take over at any moment.
-                endInstall(snapshot, label);
-                return false;
-            }
-            replaced =
-                    ranges.in(region.range()).stream()
-                            .filter(id -> !id.equals(region.id()))
-                            .toList();
-            for (RegionId other : replaced) {
-                Check.that(
-                        merged.isSuperseded(other, region),
-                        "a snapshot replaces only older regions: %s",
-                        List.of(region, other));
-                merged.remove(other);
-            }
-            ranges.beginInstall(region);
-        } finally {
-            merged.exclusive().unlock();
-        }
-        if (!replaced.isEmpty()) {
-            // Ingested files are durable at once: no crash may bring those replicas back.
-            engine.flush();
-        }
-        return true;
-    }
-
-    private void endInstall(SnapshotSource snapshot, RegionSnapshot.Label label) {
-        RegionDescriptor replacement = label.region();
-        Applied reached =
-                new Applied(snapshot.index(), snapshot.term(), label.unswept(), label.newest());
-        EngineBatch records = new EngineBatch();
-        RegionRecords.putRetention(records, replacement.id(), label.retention());
-        RegionRecords.putSwept(records, replacement.id(), Timestamp.ZERO);
-        changes.raiseFloor(records, label.newest());
-        RegionRecords.putDescriptor(records, replacement);
-        RegionRecords.putApplied(records, replacement.id(), reached);
-        RegionRecords.putMembers(records, replacement.id(), snapshot.members());
-        RegionRecords.putMergeState(records, replacement.id(), label.mergeState());
-        merged.shared().lock();
-        try {
-            engine.write(records);
-            mergeState = label.mergeState();
-            descriptor = replacement;
-            ranges.endInstall(replacement);
-            size.invalidate();
-            lastDivision = List.of();
-            retention = label.retention();
-            applied = reached;
-            members = snapshot.members();
-            cache.invalidateAll();
-            cache.endWrite(Map::of);
-            replacements.incrementAndGet();
-        } finally {
-            merged.shared().unlock();
-        }
-        engine.flush();
-        durableIndex.accumulateAndGet(reached.index(), Math::max);
-        listener.replaced();
-        listener.collected(retention.collected());
     }
 
     @Override
@@ -559,7 +467,7 @@ final class RegionMachine implements BatchingMachine {
         try {
             for (Writes region : regions) {
                 int count = region.entries().size();
-                if (region.machine().isStopped) {
+                if (region.machine().lifecycle.isStopped()) {
                     region.results()
                             .addAll(Collections.nCopies(count, new ApplyResult.StaleEpoch()));
                     continue;
@@ -599,7 +507,7 @@ final class RegionMachine implements BatchingMachine {
         TieredLock.Mode lock = merges ? merged.exclusive() : merged.shared();
         lock.lock();
         try {
-            if (isStopped) {
+            if (lifecycle.isStopped()) {
                 return Collections.nCopies(entries.size(), new ApplyResult.StaleEpoch());
             }
             Batch batch = new Batch(new HashMap<>());
@@ -638,6 +546,7 @@ final class RegionMachine implements BatchingMachine {
         endWrite(batch);
     }
 
+    /// Completes the batch with its records, and tells the caches which keys are about to change.
     private void beginWrite(Batch batch) {
         batch.newLocks.forEach((key, locks) -> batch.writes.put(Family.LOCK, key, locks));
         RegionRecords.putApplied(batch.writes, batch.descriptor.id(), batch.applied);
@@ -649,6 +558,13 @@ final class RegionMachine implements BatchingMachine {
         cache.dead().beginWrite(batch.writes);
     }
 
+    /// Publishes a batch that is in the engine. The order matters, because readers take no lock:
+    ///
+    /// 1. The caches are updated, so that a reader that sees the new applied index finds no older row there.
+    /// 2. After a merge, running reads are invalidated and the source's newest read timestamp is taken over. That precedes the wider
+    ///    descriptor, which admits writes to the source's keys: they must commit above every read that the source has served.
+    /// 3. The new state is published.
+    /// 4. The listener is told, so that the requests which it wakes see that state.
     private void endWrite(Batch batch) {
         cache.dead().endWrite();
         cache.endWrite(() -> HeadUpdates.of(batch.writes));
@@ -656,7 +572,7 @@ final class RegionMachine implements BatchingMachine {
             cache.invalidateAll();
         }
         if (!batch.mergedRegions.isEmpty()) {
-            replacements.addAndGet(2);
+            lifecycle.widened();
             lastDivision = List.of();
             listener.widening(batch.newestRead);
         }
@@ -696,7 +612,7 @@ final class RegionMachine implements BatchingMachine {
             listener.versionChanged();
         }
         if (batch.isLost) {
-            stop();
+            lifecycle.stop();
             listener.lost();
         }
     }

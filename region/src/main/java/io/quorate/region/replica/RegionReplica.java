@@ -225,7 +225,7 @@ public final class RegionReplica {
 
     /// Another region holds its keys now. See `MergedReplicas`.
     public void mergedAway() {
-        machine.mergedAway();
+        machine.lifecycle().mergedAway();
         close();
     }
 

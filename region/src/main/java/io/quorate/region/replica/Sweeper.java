@@ -79,7 +79,7 @@ final class Sweeper {
 
         while (from != null) {
             // An installed snapshot is swept anew.
-            if (stopped.getAsBoolean() || machine.replacements() % 2 != 0) {
+            if (stopped.getAsBoolean() || !machine.lifecycle().isActive()) {
                 return;
             }
             if (!context.installs().tryBeginPage()) {
