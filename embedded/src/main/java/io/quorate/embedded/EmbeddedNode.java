@@ -1,5 +1,6 @@
 package io.quorate.embedded;
 
+import java.io.InterruptedIOException;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.MachineTasks;
 import io.quorate.common.env.NodeId;
@@ -183,7 +184,7 @@ final class EmbeddedNode {
         if (current != null) {
             current.network().detach();
         }
-        if (wasStalled && cause instanceof IOException && reason.contains("stalled")) {
+        if (wasStalled && cause instanceof InterruptedIOException) {
             hasEndedOnStall = true;
             shared.onStall().run();
         } else {

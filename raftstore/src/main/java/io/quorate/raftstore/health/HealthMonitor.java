@@ -1,5 +1,6 @@
 package io.quorate.raftstore.health;
 
+import java.io.InterruptedIOException;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
@@ -23,7 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Measures and judges this node once a second, and halts it when its disk has stalled.
+/// Measures and judges this node once a second, and halts it when its disk has stalled. The cause of that halt is an
+/// [InterruptedIOException].
 ///
 /// It has a platform thread, so that a queue of virtual threads is no pause. That thread neither uses the disk nor logs:
 /// the log may be a file on the same disk.
@@ -140,8 +142,7 @@ public final class HealthMonitor implements HealthModel {
             stopped.complete(true);
             env.halt(
                     "the disk has stalled",
-                    new IOException(
-                            "the disk has stalled: a write to the Raft log has not returned for "
+                    new InterruptedIOException("the disk has stalled: a write to the Raft log has not returned for "
                                     + timeout.toSeconds()
                                     + " s"));
         } else if (meter.roundNanos() >= ROUND_NANOS) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.bind;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.BoundStatement;
@@ -46,7 +47,7 @@ public final class ProcedureCall {
                                     .bind(statement.call());
         } catch (QuorateException error) {
             throw error.position() == statement.call().position()
-                            && error.message().startsWith("function ")
+                            && (error.code() == ErrorCode.UNDEFINED_FUNCTION || error.code() == ErrorCode.AMBIGUOUS_FUNCTION)
                     ? aboutProcedure(error)
                     : error;
         }

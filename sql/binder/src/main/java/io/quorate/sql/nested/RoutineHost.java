@@ -1,5 +1,6 @@
 package io.quorate.sql.nested;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.CallContext;
@@ -13,8 +14,7 @@ public interface RoutineHost {
         if (context instanceof RoutineHost host) {
             return host;
         }
-        throw new QuorateException(
-                ErrorCode.FEATURE_NOT_SUPPORTED, "a user-defined function cannot be called here");
+        throw Restart.NEEDS_SESSION.error( "a user-defined function cannot be called here");
     }
 
     /// Begins one call. The runner must be closed before the calling statement goes on. Throws 54001 if too many are open.

@@ -37,19 +37,6 @@ public final class ErrorDetails {
                                         && Hierarchy.lineage(stored, schema).stream()
                                                 .anyMatch(principal::mayRead))
                                 || (table.isSharedPartition() && principal.mayRead(table.stored()));
-        if (isVisible) {
-            return error;
-        }
-        QuorateException bare =
-                new QuorateException(error.code(), error.message()).withObject(error.object());
-        if (error.code() == ErrorCode.EXCLUSION_VIOLATION) {
-            bare =
-                    bare.withDetail(
-                            error.message().startsWith("could not create")
-                                    ? "Key conflicts exist."
-                                    : "Key conflicts with existing key.");
-        }
-        String context = error.context();
-        return context == null ? bare : bare.withContext(context);
+        return isVisible ? error : error.redacted();
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.sql.largeobject;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
@@ -45,7 +46,7 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
                 transaction.endStatement();
                 return result;
             } catch (QuorateException error) {
-                if (error.code() != ErrorCode.NEWER_ROW) {
+                if (Restart.of(error) != Restart.NEWER_ROW) {
                     throw error;
                 }
             }

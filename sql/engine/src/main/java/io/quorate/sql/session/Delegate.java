@@ -1,9 +1,9 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.error.Restart;
 import io.quorate.sql.session.forward.ForwardRequest;
 import io.quorate.sql.session.forward.SessionKey;
 import io.quorate.sql.session.prepared.StatementHandle;
-import io.quorate.sql.session.runner.GatewayOnly;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.type.ObjectNames;
@@ -43,7 +43,7 @@ final class Delegate implements AutoCloseable {
 
         private static SqlType requireEnum(SqlType type) {
             if (type.kind() != TypeKind.ENUM) {
-                throw GatewayOnly.error();
+                throw Restart.NEEDS_GATEWAY.error();
             }
             return type;
         }
@@ -92,7 +92,7 @@ final class Delegate implements AutoCloseable {
                                 call.parameterTypes().stream().mapToInt(oid -> oid).toArray(),
                                 true);
         if (handle == null) {
-            throw GatewayOnly.error();
+            throw Restart.NEEDS_GATEWAY.error();
         }
         // The node's cache finds the others.
         if (!handle.parameters().isEmpty() || handle.hasOtherSource()) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -37,7 +38,6 @@ import io.quorate.sql.session.forward.RowBytes;
 import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.runner.Forwarding;
-import io.quorate.sql.session.runner.GatewayOnly;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.sql.session.runner.SessionSequences;
@@ -149,12 +149,12 @@ final class DelegateRun {
         transactions.active().skipHiddenRowsTo(request.hiddenRows());
         transactions
                 .captured()
-                .setLeaf(request.scope() instanceof InLeaf ? GatewayOnly::error : null);
+                .setLeaf(request.scope() instanceof InLeaf ? Restart.NEEDS_GATEWAY::error : null);
         transactions
                 .writerId()
                 .setRoot(
                         request.scope() instanceof InLeaf
-                                ? new WriterId.Root(request.transactionId(), GatewayOnly::error)
+                                ? new WriterId.Root(request.transactionId(), Restart.NEEDS_GATEWAY::error)
                                 : null);
         sequences.setMayDraw(!(request.scope() instanceof InLeaf scope && scope.hasSiblings()));
         transactions
@@ -228,7 +228,7 @@ final class DelegateRun {
                                 sequenceState.current(),
                                 sequenceState.lastOid(),
                                 sequences.state(schema).drawn());
-                if (error.code() != GatewayOnly.CODE && error.code() != ErrorCode.QUERY_CANCELED) {
+                if (Restart.of(error) != Restart.NEEDS_GATEWAY && error.code() != ErrorCode.QUERY_CANCELED) {
                     return Ending.FAILED;
                 }
                 delegate.forget(call);
@@ -258,7 +258,7 @@ final class DelegateRun {
         parts.cancels().limit(0);
         StatementHandle handle = delegate.prepare(call);
         if (!RowBytes.oidsOf(handle.parameters()).equals(call.parameterTypes())) {
-            throw GatewayOnly.error();
+            throw Restart.NEEDS_GATEWAY.error();
         }
         @Nullable Object[] values =
                 handle.parameters().isEmpty()
@@ -281,7 +281,7 @@ final class DelegateRun {
         CompiledPlan plan = statement.planFor(parts.session().schema());
         List<SqlType> columns = RowBytes.typesOf(plan.physical());
         if (!RowBytes.oidsOf(columns).equals(call.columnTypes())) {
-            throw GatewayOnly.error();
+            throw Restart.NEEDS_GATEWAY.error();
         }
         // Planning does not count, or a plan that is slow to make would never reach the cache.
         parts.cancels().limit(request.limitMillis() * NANOS_PER_MILLI);
@@ -300,7 +300,7 @@ final class DelegateRun {
                             ? 0
                             : call.rowsMax() + 1;
             if (result.fetch(rowsMax, explain == null ? row -> keep(row, rows) : _ -> {})) {
-                throw GatewayOnly.error();
+                throw Restart.NEEDS_GATEWAY.error();
             }
             affectedRows = result.affectedRows();
         }
@@ -373,13 +373,13 @@ final class DelegateRun {
     private void requireCovered(Call call, NestedTables used, ByteSlice checks) {
         if (leaf != null
                 && (!used.equals(call.nested()) || (used.ranStatements() && checks.length() > 0))) {
-            throw GatewayOnly.error();
+            throw Restart.NEEDS_GATEWAY.error();
         }
     }
 
     private void keep(@Nullable Object[] row, RowBytes rows) {
         if (rows.length() + ValueSize.ofRow(row) > rowBytesLeft) {
-            throw GatewayOnly.error();
+            throw Restart.NEEDS_GATEWAY.error();
         }
         rows.add(row);
     }
@@ -392,7 +392,7 @@ final class DelegateRun {
         if (!parts.notices().take().isEmpty()
                 || transactions.deferred().hasTriggers()
                 || (leaf != null && leaf.bytes() > BYTES_MAX)) {
-            throw GatewayOnly.error();
+            throw Restart.NEEDS_GATEWAY.error();
         }
     }
 
@@ -440,7 +440,7 @@ final class DelegateRun {
         } catch (QuorateException error) {
             log.debug("commit goes back to its gateway sqlstate={}", error.sqlState());
             boolean lostRow =
-                    error.code() == ErrorCode.NEWER_ROW
+                    Restart.of(error) == Restart.NEWER_ROW
                             && isOptimistic
                             && results.getFirst().affectedRows() == 1;
             Ending failure =

@@ -1,5 +1,6 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.error.Restart;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -23,7 +24,6 @@ import io.quorate.sql.session.replication.SlotFunctions;
 import io.quorate.sql.session.routine.SessionRoutines;
 import io.quorate.sql.session.routine.SessionTriggers;
 import io.quorate.sql.session.runner.CatalogCalls;
-import io.quorate.sql.session.runner.GatewayOnly;
 import io.quorate.sql.session.runner.SessionFunctions;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.runner.SessionSignals;
@@ -184,7 +184,7 @@ final class SessionParts implements AutoCloseable {
 
     private void requireGateway() {
         if (transactions.starter().isDelegate()) {
-            throw GatewayOnly.error();
+            throw Restart.NEEDS_GATEWAY.error();
         }
     }
 

@@ -48,7 +48,7 @@ public final class Conflict {
 
     /// The error of a schema change.
     public QuorateException ofExistingRows(Display display) {
-        return error("could not create exclusion constraint", detail(display));
+        return error("could not create exclusion constraint", detail(display)).withRedactedDetail("Key conflicts exist.");
     }
 
     /// Names both rows.
@@ -66,7 +66,7 @@ public final class Conflict {
                 "Key %s conflicts with existing key %s."
                         .formatted(
                                 describe(isFirstNew ? first : second, display),
-                                describe(isFirstNew ? second : first, display)));
+                                describe(isFirstNew ? second : first, display))).withRedactedDetail("Key conflicts with existing key.");
     }
 
     private QuorateException error(String message, String detail) {

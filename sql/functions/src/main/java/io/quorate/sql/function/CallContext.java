@@ -1,5 +1,6 @@
 package io.quorate.sql.function;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.RandomSource;
@@ -21,7 +22,7 @@ public interface CallContext {
 
     /// The text of the client's statement.
     default String currentQuery() {
-        throw TypeErrors.unsupported("current_query() cannot be called here");
+        throw Restart.NEEDS_SESSION.error("current_query() cannot be called here");
     }
 
     /// `clock_timestamp()`, read anew at each call.
@@ -100,16 +101,16 @@ public interface CallContext {
             List<SqlType> columns,
             String mismatch,
             Consumer<@Nullable Object[]> action) {
-        throw TypeErrors.unsupported("a function that runs a query cannot be called here");
+        throw Restart.NEEDS_SESSION.error("a function that runs a query cannot be called here");
     }
 
     /// For WHERE CURRENT OF: the key of the table's row on which a cursor stands. Null if an outer join found none.
     default @Nullable ByteSlice currentRowKey(String cursor, long tableOid) {
-        throw TypeErrors.unsupported("WHERE CURRENT OF cannot be evaluated here");
+        throw Restart.NEEDS_SESSION.error("WHERE CURRENT OF cannot be evaluated here");
     }
 
     default LargeObjectCalls largeObjects() {
-        throw TypeErrors.unsupported("a function on large objects cannot be called here");
+        throw Restart.NEEDS_SESSION.error("a function on large objects cannot be called here");
     }
 
     /// Tells open cursors that a row has left its key. Unless it was deleted, a second call follows when it has `newKey`.

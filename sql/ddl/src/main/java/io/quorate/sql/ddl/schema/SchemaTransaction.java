@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
@@ -101,7 +102,6 @@ public final class SchemaTransaction {
 
     private boolean isInStatement;
     private boolean allowsNesting;
-    private boolean mustRestart;
     private boolean hasLostLock;
 
     /// The version that the commit writes.
@@ -197,7 +197,6 @@ public final class SchemaTransaction {
         if (isInStatement) {
             return runNested(statement);
         }
-        mustRestart = false;
         Catalog before = catalog();
         requireValid();
         Mark mark = mark();
@@ -253,10 +252,7 @@ public final class SchemaTransaction {
         }
     }
 
-    /// Whether the last statement failed because a concurrent change outdated what it looked up. It now has the locks.
-    public boolean mustRestart() {
-        return mustRestart;
-    }
+    
 
     private void requireRoom(Catalog before) {
         if (!overlay.isEmpty()) {
@@ -398,8 +394,7 @@ public final class SchemaTransaction {
 
     /// The error that makes the running DDL statement begin again on the newest catalog.
     public QuorateException restart() {
-        mustRestart = true;
-        return SchemaPin.schemaChanged();
+        return Restart.STALE_CATALOG.mark(SchemaPin.schemaChanged());
     }
 
     /// Moves the changes on top of a newer catalog.

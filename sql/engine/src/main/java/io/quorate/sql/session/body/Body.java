@@ -1,5 +1,6 @@
 package io.quorate.sql.session.body;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
@@ -50,7 +51,6 @@ import io.quorate.sql.session.prepared.SelectInto;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.prepared.StatementKinds;
 import io.quorate.sql.session.runner.Forwarding;
-import io.quorate.sql.session.runner.GatewayOnly;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementResult;
@@ -395,7 +395,7 @@ final class Body implements BodyRunner {
     /// A delegate serves many sessions, so it may have read a literal such as `'now'` for another.
     private void requireFreshLiterals(BodyPlan.Bound bound) {
         if (transactions.starter().isDelegate() && !bound.readsAlike(session)) {
-            throw GatewayOnly.error();
+            throw Restart.NEEDS_GATEWAY.error();
         }
     }
 
@@ -505,7 +505,7 @@ final class Body implements BodyRunner {
                     requireFreshLiterals(bound);
                     if (transactions.starter().isDelegate()
                             && !compiled.forwardability().isSuited()) {
-                        throw GatewayOnly.error();
+                        throw Restart.NEEDS_GATEWAY.error();
                     }
                     if (compiled.physical().writes()) {
                         requireWrites(() -> BodyRules.commandOf(plan, compiled.physical()));
@@ -815,7 +815,7 @@ final class Body implements BodyRunner {
             if (transactions.starter().isDelegate()) {
                 // The error may be the delegate's own, and a leaf must not release its root's
                 // locks.
-                throw GatewayOnly.error();
+                throw Restart.NEEDS_GATEWAY.error();
             }
             Cancellation.check();
             transactions.savepoints().rollbackTo(index);

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.body;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.nested.BodyStatement;
@@ -96,8 +97,10 @@ final class BodyRules {
     /// False for what does not come from the routine's own work. Handling it would hide a restart or a failure of the
     /// cluster as an error of the application.
     static boolean mayHandle(QuorateException error, SessionTransaction transactions) {
-        return switch (error.code()) {
-            case NEWER_ROW -> false;
+        Restart reason = Restart.of(error);
+// A routine runs in a session, so no caller is left to act on NEEDS_SESSION.
+if (reason != null && reason != Restart.NEEDS_SESSION) { return false; }
+return switch (error.code()) {
             // At READ COMMITTED it means a lost lock or a schema change. A statement that stands
             // alone runs again.
             case SERIALIZATION_FAILURE ->

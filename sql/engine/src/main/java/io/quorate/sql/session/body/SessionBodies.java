@@ -1,5 +1,6 @@
 package io.quorate.sql.session.body;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
@@ -12,7 +13,6 @@ import io.quorate.sql.session.portal.Cursors;
 import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.runner.Bodies;
-import io.quorate.sql.session.runner.GatewayOnly;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Workspaces;
@@ -132,7 +132,7 @@ public final class SessionBodies implements Bodies {
                 || (client == null
                         && innermost != null
                         && innermost.depth() >= DELEGATE_DEPTH_MAX)) {
-            throw GatewayOnly.error();
+            throw Restart.NEEDS_GATEWAY.error();
         }
         Cancellation.step();
         Body body = new Body(this, innermost, caller, kind);
@@ -173,14 +173,14 @@ public final class SessionBodies implements Bodies {
 
     void requireStatements() {
         if (allowed != Allowed.STATEMENTS) {
-            throw GatewayOnly.error();
+            throw Restart.NEEDS_GATEWAY.error();
         }
     }
 
     /// Throws in a delegate.
     ClientStatements client() {
         if (client == null) {
-            throw GatewayOnly.error();
+            throw Restart.NEEDS_GATEWAY.error();
         }
         return client;
     }

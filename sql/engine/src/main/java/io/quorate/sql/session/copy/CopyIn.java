@@ -1,5 +1,6 @@
 package io.quorate.sql.session.copy;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
@@ -281,7 +282,7 @@ final class CopyIn implements CopyInSink {
             try {
                 return insert.row(context);
             } catch (QuorateException error) {
-                if (!statement.isOutdated()) {
+                if (Restart.of(error) != Restart.STALE_PARTITION) {
                     throw error;
                 }
             }

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.prepared;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.check.Check;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
@@ -244,6 +245,10 @@ public final class StatementPlanner {
         List<OutputColumn> columns = plan.physical().columns();
         if (!handle.hasColumns(columns)
                 && !handle.changeColumns(session, columns, session.login().client())) {
+if (session.transactions().starter().isDelegate()) {
+// The delegate may have prepared it long before the client did.
+throw Restart.NEEDS_GATEWAY.error();
+}
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "cached plan must not change result type")

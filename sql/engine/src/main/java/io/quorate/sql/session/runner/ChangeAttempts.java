@@ -1,5 +1,6 @@
 package io.quorate.sql.session.runner;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
@@ -172,34 +173,47 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
 
     @Override
     public boolean retryAfter(QuorateException error) {
-        if (runner.takeNeedsSessionTransaction() && standsAlone) {
-            completion.abandonAlone();
-            // Nothing conflicted, so the client expects no gap in its sequences.
-            runner.sequences().putBack(runner.sequences().endJournal(), visibleSchema.schema());
-            standsAlone = false;
-            restarts = 0;
-            Check.present(statement.lastPlan(), "it has run")
-                    .contention()
-                    .noteNeedsSessionTransaction();
-            return true;
-        }
-        InternalTransaction transaction = active.current();
-        boolean isOptimistic = transaction != null && transaction.isOptimistic();
-        if (error.code() == ErrorCode.NEWER_ROW
-                && !(standsAlone && (isOptimistic || isCommitting))) {
-            restarts++;
-            return true;
-        }
-        if (!standsAlone) {
-            return false;
-        }
-        completion.abandonAlone();
-        boolean isConflict =
-                error.code() == ErrorCode.NEWER_ROW
-                        || error.code() == ErrorCode.SERIALIZATION_FAILURE
-                        || (error.code() == ErrorCode.DEADLOCK_DETECTED
-                                && ++deadlocks <= DEADLOCK_RETRIES);
-        // Another run would take as long, and hold garbage collection back again.
+        return switch (Restart.of(error)) {
+case NEWER_ROW, STALE_PLAN -> restartWithLocks() || restartTransaction(true);
+case NEEDS_SESSION_TRANSACTION -> moveToSessionTransaction();
+// These are for a COPY, a DDL statement or a gateway around this statement.
+case STALE_PARTITION, STALE_CATALOG, NEEDS_GATEWAY, NEEDS_SESSION -> restartTransaction(false);
+case null -> restartTransaction(error.code() == ErrorCode.SERIALIZATION_FAILURE
+|| (error.code() == ErrorCode.DEADLOCK_DETECTED && ++deadlocks <= DEADLOCK_RETRIES));
+};
+}
+
+/// Prepares another run in the same transaction, which keeps the row locks of this one. False if the statement's own
+/// transaction has no locks to keep, or has ended in its commit.
+private boolean restartWithLocks() {
+if (standsAlone && (isOptimistic() || isCommitting)) { return false; }
+restarts++;
+return true;
+}
+
+private boolean isOptimistic() {
+InternalTransaction transaction = active.current();
+return transaction != null && transaction.isOptimistic();
+}
+
+/// Prepares another run in the session's transaction, where later runs of the plan then begin.
+private boolean moveToSessionTransaction() {
+if (!standsAlone) { return false; }
+completion.abandonAlone();
+// Nothing conflicted, so the client expects no gap in its sequences.
+runner.sequences().putBack(runner.sequences().endJournal(), visibleSchema.schema());
+standsAlone = false;
+restarts = 0;
+Check.present(statement.lastPlan(), "it has run").contention().noteNeedsSessionTransaction();
+return true;
+}
+
+/// Rolls back the statement's own transaction, if it has one. True if the statement is to run in a new one.
+private boolean restartTransaction(boolean isConflict) {
+if (!standsAlone) { return false; }
+boolean isOptimistic = isOptimistic();
+completion.abandonAlone();
+// Another run would take as long, and hold garbage collection back again.
         boolean hasExpired = own != null && own.hasExpired();
         if (!isConflict || hasExpired || ++failedTransactions >= TRANSACTIONS_MAX) {
             return false;

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.runner;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -39,7 +40,7 @@ final class RunLocks implements OnDemandLocks {
     /// A partitioned table stands for all its partitions.
     private final Set<Lock> admittedForKeys = new HashSet<>();
 
-    private boolean isOutdated;
+    
 
     /// @param plan null for deferred checks
     /// @param canRestart see [RowStatement#canRestart]
@@ -120,14 +121,10 @@ final class RunLocks implements OnDemandLocks {
     }
 
     private QuorateException outdated(TableDescriptor table) {
-        isOutdated = true;
-        return new QuorateException(
-                ErrorCode.NEWER_ROW,
+        Restart reason = canRestart ? Restart.STALE_PLAN : Restart.STALE_PARTITION;
+return reason.error(
                 "table \"" + table.name() + "\" has changed while the statement ran");
     }
 
-    /// Whether a table was found changed. The session holds its lock.
-    boolean isOutdated() {
-        return isOutdated;
-    }
+    
 }

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.runner;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Securable;
@@ -137,7 +138,7 @@ public final class SessionSequences {
         cache.putBack(values, schema);
     }
 
-    /// Runs a statement. If it has to run again for a newer row, the values that it drew are [put back][#putBack].
+    /// Runs a statement. If it has to run again at a new snapshot, the values that it drew are [put back][#putBack].
     <T> T puttingBackForRerun(Schema schema, Supplier<T> statement) {
         List<Values> outer = journal;
         List<Values> drawn = new ArrayList<>(0);
@@ -145,7 +146,7 @@ public final class SessionSequences {
         try {
             return statement.get();
         } catch (QuorateException error) {
-            if (error.code() == ErrorCode.NEWER_ROW) {
+            if (Restart.needsNewSnapshot(error)) {
                 putBack(drawn, schema);
                 drawn.clear();
             }

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.runner;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.RandomSource;
@@ -63,7 +64,7 @@ record StatementCalls(
     /// For what only the client's own session knows or may do.
     private void requireGateway() {
         if (transactions().starter().isDelegate()) {
-            throw GatewayOnly.error();
+            throw Restart.NEEDS_GATEWAY.error();
         }
     }
 
@@ -74,7 +75,7 @@ record StatementCalls(
         if (routine != null) {
             for (RoutineDescriptor.Setting setting : routine.attributes().settings()) {
                 if (!setting.name().equals("search_path")) {
-                    throw GatewayOnly.error();
+                    throw Restart.NEEDS_GATEWAY.error();
                 }
             }
         }

@@ -37,8 +37,8 @@ public final class StatementContext implements AutoCloseable {
     /// Null unless it was admitted with one.
     private @Nullable CompiledPlan plan;
 
-    /// Null unless its plan writes.
-    private @Nullable RunLocks runLocks;
+    /// Only a plan that writes takes any.
+private OnDemandLocks runLocks = OnDemandLocks.NONE;
 
     /// Null unless EXPLAIN ANALYZE measures this statement or one around it.
     private @Nullable Meter keyMeter;
@@ -117,21 +117,16 @@ public final class StatementContext implements AutoCloseable {
                 meter,
                 keyMeter,
                 stages,
-                onDemandLocks(),
+                runLocks,
                 functions.session().transactions().captured(),
                 // Rows that a schema change moves are not new.
                 firesTriggers ? functions.session().usage().tally() : new UsageTally(),
                 functions.env().clusterVersion());
     }
 
-    private OnDemandLocks onDemandLocks() {
-        return runLocks == null ? OnDemandLocks.NONE : runLocks;
-    }
+    
 
-    /// Whether its plan has failed on a partition that changed after its admission, before it wrote a row there.
-    public boolean isOutdated() {
-        return runLocks != null && runLocks.isOutdated();
-    }
+    
 
     /// What its functions see of the session.
     public CallContext calls() {

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.runner;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Shortcut;
@@ -69,8 +70,7 @@ public final class StatementRunner {
 
     private boolean isChangingSchema;
 
-    /// See [#requireSessionTransaction].
-    private boolean needsSessionTransaction;
+    
 
     public StatementRunner(
             SessionFunctions functions,
@@ -246,9 +246,9 @@ public final class StatementRunner {
 
                             @Override
                             public boolean retryAfter(QuorateException error) {
-                                return changes.mustRestart()
+                                return Restart.of(error) == Restart.STALE_CATALOG
                                         ? !isNested
-                                        : error.code() == ErrorCode.NEWER_ROW
+                                        : Restart.needsNewSnapshot(error)
                                                 && !changes.keepsSnapshot();
                             }
                         });
@@ -334,7 +334,7 @@ public final class StatementRunner {
 
                     @Override
                     public boolean retryAfter(QuorateException error) {
-                        return error.code() == ErrorCode.NEWER_ROW && ++tries < CHECK_TRIES;
+                        return Restart.needsNewSnapshot(error) && ++tries < CHECK_TRIES;
                     }
                 });
     }
@@ -419,7 +419,7 @@ public final class StatementRunner {
                 work.accept(contextOf(admit(query, ownTransaction, true), parent));
                 return;
             } catch (QuorateException error) {
-                if (!takeNeedsSessionTransaction()) {
+                if (Restart.of(error) != Restart.NEEDS_SESSION_TRANSACTION) {
                     throw error;
                 }
             } finally {
@@ -484,17 +484,11 @@ public final class StatementRunner {
     /// transaction, which takes locks at once and commits schema changes and deferred checks too.
     public void requireSessionTransaction() {
         if (block.isAlone()) {
-            needsSessionTransaction = true;
-            throw new QuorateException(
-                    ErrorCode.NEWER_ROW, "the statement has to run in the session's transaction");
+            throw Restart.NEEDS_SESSION_TRANSACTION.error();
         }
     }
 
-    boolean takeNeedsSessionTransaction() {
-        boolean needs = needsSessionTransaction;
-        needsSessionTransaction = false;
-        return needs;
-    }
+    
 
     /// Whether a DDL statement runs that allows no other inside it.
     public boolean refusesSchemaChange() {

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.transaction;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
@@ -94,8 +95,7 @@ public final class ReadLocks {
             TableDescriptor now = schemas.catalog().table(table.oid());
             if (table.query() == null && (now == null || !sharesStorage(table, now))) {
                 throw active.isolation() == Isolation.READ_COMMITTED
-                        ? new QuorateException(
-                                ErrorCode.NEWER_ROW,
+                        ? Restart.STALE_PLAN.error(
                                 "table \""
                                         + table.name()
                                         + "\" has changed while the statement ran")

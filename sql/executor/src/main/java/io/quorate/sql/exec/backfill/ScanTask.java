@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.backfill;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Tag;
@@ -70,7 +71,7 @@ record ScanTask(
             if (error.code() == ErrorCode.UNIQUE_VIOLATION) {
                 return new Duplicate();
             }
-            if (error.code() == ErrorCode.FEATURE_NOT_SUPPORTED) {
+            if (Restart.of(error) == Restart.NEEDS_SESSION) {
                 return new NeedsSession();
             }
             throw error;

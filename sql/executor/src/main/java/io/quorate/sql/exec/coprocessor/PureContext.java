@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.coprocessor;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -45,8 +46,7 @@ public final class PureContext implements CallContext {
     }
 
     private static QuorateException noSession() {
-        return new QuorateException(
-                ErrorCode.FEATURE_NOT_SUPPORTED, "there is no session where the rows are");
+        return Restart.NEEDS_SESSION.error( "there is no session where the rows are");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.distributed;
 
+import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -56,8 +57,7 @@ final class TableRows implements RowSource {
     private FragmentResult read(ByteSlice result) {
         FragmentResult made = FragmentResult.read(types, result);
         if (made == null) {
-            throw new QuorateException(
-                    ErrorCode.FEATURE_NOT_SUPPORTED, "a region leaves its rows to the gateway");
+            throw Restart.NEEDS_SESSION.error( "a region leaves its rows to the gateway");
         }
         return made;
     }

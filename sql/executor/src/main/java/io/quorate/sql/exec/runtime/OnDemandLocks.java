@@ -3,7 +3,7 @@ package io.quorate.sql.exec.runtime;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.plan.PlanNode;
 
-/// Takes the table locks that only a statement's rows can choose. Both methods throw NEWER_ROW if the plan no longer fits
+/// Takes the table locks that only a statement's rows can choose. Both methods ask for a restart if the plan no longer fits
 /// the tables.
 public interface OnDemandLocks {
     /// For a run whose tables were all locked before it began.
