@@ -1,6 +1,5 @@
 package io.quorate.embedded;
 
-import java.io.InterruptedIOException;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.MachineTasks;
 import io.quorate.common.env.NodeId;
@@ -11,7 +10,7 @@ import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.QuorateNode;
 import io.quorate.server.node.SharedHeap;
 import io.quorate.server.node.StorageConfig;
-import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -16,8 +16,8 @@ public final class QuorateException extends RuntimeException {
     private final ErrorObject object;
     private @Nullable String routine;
     private @Nullable String raisedState;
-private @Nullable String redactedDetail;
-private @Nullable Restart restart;
+    private @Nullable String redactedDetail;
+    private @Nullable Restart restart;
 
     public QuorateException(ErrorCode code, String message) {
         this(code, message, null, null, null, 0, ErrorObject.NONE, null);
@@ -82,20 +82,22 @@ private @Nullable Restart restart;
     }
 
     /// Sets the detail for a role that may not read the values in the full one.
-public QuorateException withRedactedDetail(String newDetail) {
-QuorateException copy = copy(detail, hint, context, position, object);
-copy.redactedDetail = newDetail;
-return copy;
-}
+    public QuorateException withRedactedDetail(String newDetail) {
+        QuorateException copy = copy(detail, hint, context, position, object);
+        copy.redactedDetail = newDetail;
+        return copy;
+    }
 
-/// The error without the values of any row.
-public QuorateException redacted() {
-QuorateException bare = new QuorateException(code, message(), redactedDetail, null, context, 0, object, null);
-bare.redactedDetail = redactedDetail;
-return bare;
-}
+    /// The error without the values of any row.
+    public QuorateException redacted() {
+        QuorateException bare =
+                new QuorateException(
+                        code, message(), redactedDetail, null, context, 0, object, null);
+        bare.redactedDetail = redactedDetail;
+        return bare;
+    }
 
-/// What the client is told.
+    /// What the client is told.
     public String sqlState() {
         return raisedState == null ? code.sqlState() : raisedState;
     }
@@ -134,11 +136,15 @@ return bare;
         return object;
     }
 
-    @Nullable Restart restart() { return restart; }
+    @Nullable Restart restart() {
+        return restart;
+    }
 
-void setRestart(Restart reason) { restart = reason; }
+    void setRestart(Restart reason) {
+        restart = reason;
+    }
 
-private QuorateException copy(
+    private QuorateException copy(
             @Nullable String newDetail,
             @Nullable String newHint,
             @Nullable String newContext,
@@ -156,8 +162,8 @@ private QuorateException copy(
                         getCause());
         copy.routine = routine;
         copy.raisedState = raisedState;
-copy.redactedDetail = redactedDetail;
-copy.restart = restart;
+        copy.redactedDetail = redactedDetail;
+        copy.restart = restart;
         copy.setStackTrace(getStackTrace());
         return copy;
     }

@@ -1,6 +1,5 @@
 package io.quorate.raftstore.health;
 
-import java.io.InterruptedIOException;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
@@ -15,7 +14,7 @@ import io.quorate.raftstore.internal.ClusterHealth.Vitals;
 import io.quorate.raftstore.internal.HealthModel;
 import io.quorate.raftstore.log.TimedDisk;
 import io.quorate.raftstore.placement.report.Greeting;
-import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -142,7 +141,8 @@ public final class HealthMonitor implements HealthModel {
             stopped.complete(true);
             env.halt(
                     "the disk has stalled",
-                    new InterruptedIOException("the disk has stalled: a write to the Raft log has not returned for "
+                    new InterruptedIOException(
+                            "the disk has stalled: a write to the Raft log has not returned for "
                                     + timeout.toSeconds()
                                     + " s"));
         } else if (meter.roundNanos() >= ROUND_NANOS) {

@@ -1,7 +1,7 @@
 package io.quorate.sql.bind;
 
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.DeclaredType;
@@ -47,7 +47,8 @@ public final class ProcedureCall {
                                     .bind(statement.call());
         } catch (QuorateException error) {
             throw error.position() == statement.call().position()
-                            && (error.code() == ErrorCode.UNDEFINED_FUNCTION || error.code() == ErrorCode.AMBIGUOUS_FUNCTION)
+                            && (error.code() == ErrorCode.UNDEFINED_FUNCTION
+                                    || error.code() == ErrorCode.AMBIGUOUS_FUNCTION)
                     ? aboutProcedure(error)
                     : error;
         }

@@ -1,8 +1,6 @@
 package io.quorate.sql.nested;
 
 import io.quorate.common.error.Restart;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.Volatility;
 
@@ -14,7 +12,7 @@ public interface RoutineHost {
         if (context instanceof RoutineHost host) {
             return host;
         }
-        throw Restart.NEEDS_SESSION.error( "a user-defined function cannot be called here");
+        throw Restart.NEEDS_SESSION.error("a user-defined function cannot be called here");
     }
 
     /// Begins one call. The runner must be closed before the calling statement goes on. Throws 54001 if too many are open.

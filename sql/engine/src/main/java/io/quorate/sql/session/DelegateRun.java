@@ -1,6 +1,5 @@
 package io.quorate.sql.session;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -11,6 +10,7 @@ import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.statistics.UsageTally;
@@ -37,6 +37,7 @@ import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.forward.RowBytes;
 import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.runner.Fact;
 import io.quorate.sql.session.runner.Forwarding;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.SequenceState;
@@ -154,7 +155,8 @@ final class DelegateRun {
                 .writerId()
                 .setRoot(
                         request.scope() instanceof InLeaf
-                                ? new WriterId.Root(request.transactionId(), Restart.NEEDS_GATEWAY::error)
+                                ? new WriterId.Root(
+                                        request.transactionId(), Restart.NEEDS_GATEWAY::error)
                                 : null);
         sequences.setMayDraw(!(request.scope() instanceof InLeaf scope && scope.hasSiblings()));
         transactions
@@ -228,7 +230,8 @@ final class DelegateRun {
                                 sequenceState.current(),
                                 sequenceState.lastOid(),
                                 sequences.state(schema).drawn());
-                if (Restart.of(error) != Restart.NEEDS_GATEWAY && error.code() != ErrorCode.QUERY_CANCELED) {
+                if (Restart.of(error) != Restart.NEEDS_GATEWAY
+                        && error.code() != ErrorCode.QUERY_CANCELED) {
                     return Ending.FAILED;
                 }
                 delegate.forget(call);
@@ -273,9 +276,7 @@ final class DelegateRun {
                         values,
                         meter);
 
-        if (hasLockedNothing) {
-            statement.allowRecentSnapshot();
-        }
+        statement.noteIf(hasLockedNothing, Fact.HAS_FRESH_TIMESTAMP);
 
         CustomRuns customRunsBefore = handle.choice().customRuns();
         CompiledPlan plan = statement.planFor(parts.session().schema());

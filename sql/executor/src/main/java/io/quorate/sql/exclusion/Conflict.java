@@ -48,7 +48,8 @@ public final class Conflict {
 
     /// The error of a schema change.
     public QuorateException ofExistingRows(Display display) {
-        return error("could not create exclusion constraint", detail(display)).withRedactedDetail("Key conflicts exist.");
+        return error("could not create exclusion constraint", detail(display))
+                .withRedactedDetail("Key conflicts exist.");
     }
 
     /// Names both rows.
@@ -62,11 +63,12 @@ public final class Conflict {
     /// @param isFirstNew which of the two rows was written later
     QuorateException ofNewRow(boolean isFirstNew, Display display) {
         return error(
-                "conflicting key value violates exclusion constraint",
-                "Key %s conflicts with existing key %s."
-                        .formatted(
-                                describe(isFirstNew ? first : second, display),
-                                describe(isFirstNew ? second : first, display))).withRedactedDetail("Key conflicts with existing key.");
+                        "conflicting key value violates exclusion constraint",
+                        "Key %s conflicts with existing key %s."
+                                .formatted(
+                                        describe(isFirstNew ? first : second, display),
+                                        describe(isFirstNew ? second : first, display)))
+                .withRedactedDetail("Key conflicts with existing key.");
     }
 
     private QuorateException error(String message, String detail) {

@@ -15,9 +15,14 @@ public final class Contention {
         runsLeft.set(LOCKING_RUNS);
     }
 
-    /// Whether this run should lock; counts it.
-    public boolean claimLockingRun() {
-        return runsLeft.get() > 0 && runsLeft.getAndDecrement() > 0;
+    public boolean isContended() {
+        return runsLeft.get() > 0;
+    }
+
+    public void noteLockingRun() {
+        if (isContended()) {
+            runsLeft.decrementAndGet();
+        }
     }
 
     /// Whether a function that the statement calls has written, so that it cannot commit by itself.

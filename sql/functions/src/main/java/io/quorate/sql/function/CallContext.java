@@ -1,12 +1,11 @@
 package io.quorate.sql.function;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.RandomSource;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeErrors;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.quorate.sql.ddl.schema;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.AvailableExtension;
@@ -251,8 +251,6 @@ public final class SchemaTransaction {
             rollbackTo(mark);
         }
     }
-
-    
 
     private void requireRoom(Catalog before) {
         if (!overlay.isEmpty()) {

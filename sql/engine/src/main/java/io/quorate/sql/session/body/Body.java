@@ -1,10 +1,10 @@
 package io.quorate.sql.session.body;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.BoundStatement;

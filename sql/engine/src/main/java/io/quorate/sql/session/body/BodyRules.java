@@ -1,8 +1,8 @@
 package io.quorate.sql.session.body;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.nested.BodyStatement;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Query;
@@ -98,9 +98,11 @@ final class BodyRules {
     /// cluster as an error of the application.
     static boolean mayHandle(QuorateException error, SessionTransaction transactions) {
         Restart reason = Restart.of(error);
-// A routine runs in a session, so no caller is left to act on NEEDS_SESSION.
-if (reason != null && reason != Restart.NEEDS_SESSION) { return false; }
-return switch (error.code()) {
+        // A routine runs in a session, so no caller is left to act on NEEDS_SESSION.
+        if (reason != null && reason != Restart.NEEDS_SESSION) {
+            return false;
+        }
+        return switch (error.code()) {
             // At READ COMMITTED it means a lost lock or a schema change. A statement that stands
             // alone runs again.
             case SERIALIZATION_FAILURE ->

@@ -1,10 +1,10 @@
 package io.quorate.sql.session.body;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.Volatility;

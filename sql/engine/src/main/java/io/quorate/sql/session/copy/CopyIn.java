@@ -1,9 +1,9 @@
 package io.quorate.sql.session.copy;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.Relation;

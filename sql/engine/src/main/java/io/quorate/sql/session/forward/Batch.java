@@ -53,17 +53,21 @@ final class Batch {
     }
 
     /// Null if it has to run on the gateway. Throws if the session may not run it.
-    @Nullable Candidate check(Invocation invocation, CompiledPlan plan) {
+    @Nullable Candidate check(Invocation invocation, CompiledPlan plan, NestedTables nested) {
         PhysicalPlan physical = planner.authorize(plan).physical();
         transactions.visibleSchema().requireWritable(physical, physical.kind().name());
 
-        NestedTables nested = plan.forwardability().nested();
+        return candidateOf(invocation, plan, nested);
+    }
+
+    /// As [#check], whether or not the session may run it.
+    @Nullable Candidate candidateOf(Invocation invocation, CompiledPlan plan, NestedTables nested) {
         if (!plan.reads().holdWithoutTemporary(schema)
                 || (nested.ranStatements() && schema.temporaryNamespace() != null)
                 || (nested.writes() && transactions.active().isReadOnly())) {
             return null;
         }
-        return (physical.writes() || nested.writes())
+        return (plan.physical().writes() || nested.writes())
                         && (!transactions.deferred().hasDefaultModes()
                                 || transactions.deferred().mayReorderChecks())
                 ? null

@@ -12,6 +12,7 @@ import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Forwardability;
+import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.exec.route.PlanKeys;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.internal.pipeline.Pipeline;
@@ -25,8 +26,12 @@ import io.quorate.sql.sequence.SequenceCache.Values;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.prepared.ParameterValues;
 import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.runner.Fact;
 import io.quorate.sql.session.runner.ForwardedResult;
 import io.quorate.sql.session.runner.Forwarding;
+import io.quorate.sql.session.runner.Route;
+import io.quorate.sql.session.runner.Router;
+import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
@@ -49,15 +54,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides where the statements of a session run, and keeps the results of those that ran ahead of their turn.
-///
-/// | Its keys are led by | A change that stands alone | Another statement | A pipeline |
-/// |---|---|---|---|
-/// | this node alone | here | here | here, one by one |
-/// | one other node | [WholeForwarder] | in a leaf there | in one leaf there |
-/// | several nodes | here | here | in sibling leaves here |
-///
-/// A statement that needs [a single request][#takesOneRequest] runs here wherever its key is.
+/// Finds the leader of a statement's keys, and sends the statement where its [Route] says. It takes the rest of a pipeline along,
+/// and keeps the results of those statements until their turn. A pipeline runs in one leaf on another node if that leads nearly
+/// all its keys, and otherwise in sibling leaves here.
 ///
 /// The transaction adopts a pipeline's writes all at once. That is safe because its statements follow without anything in
 /// between but an error, which undoes them all.
@@ -78,7 +77,11 @@ public final class Forwarder implements TransactionListener {
     /// A part of a pipeline gets a leaf of its own from this length on. Shorter ones wait less as siblings.
     private static final int PART_STATEMENTS_MIN = 8;
 
+    /// A pipeline was worth sending if at least one in so many of its statements ran ahead of its turn.
+    private static final int SENT_PER_AHEAD_MAX = 4;
+
     private final ForwardingNode node;
+    private final Router router;
     private final SessionScope session;
     private final ActiveTransaction active;
     private final TransactionBlock block;
@@ -101,6 +104,7 @@ public final class Forwarder implements TransactionListener {
     /// depend on each other are not sent again and again.
     private boolean hasReturnedEarly;
 
+    /// So many of the next statements run without looking ahead.
     private int statementsAlone;
 
     /// The plan that last ran here on scattered tables, and the sequence values that it drew; null until it has ended.
@@ -109,10 +113,16 @@ public final class Forwarder implements TransactionListener {
     private @Nullable List<Values> lastValues;
 
     /// The last statement, if it runs here and what its routines use is not reported yet.
-    private @Nullable Routed observed;
+    private @Nullable Located observed;
 
     /// @param home null if no one node leads its keys
-    private record Routed(Invocation invocation, CompiledPlan plan, @Nullable Home home) {
+    /// @param nested what its routines are expected to use. It is read once, since other sessions update the plan's
+    private record Located(
+            Invocation invocation, CompiledPlan plan, @Nullable Home home, NestedTables nested) {
+        Located(Invocation invocation, CompiledPlan plan, @Nullable Home home) {
+            this(invocation, plan, home, plan.forwardability().nested());
+        }
+
         boolean isAt(NodeId node) {
             return home != null && home.node().equals(node);
         }
@@ -142,6 +152,7 @@ public final class Forwarder implements TransactionListener {
         starter = session.transactions().starter();
         locks = session.transactions().locks();
         channels = session.transactions().channels();
+        router = new Router(session.transactions(), node.env());
         requests = new Requests(session);
         wholes = new WholeForwarder(node, session, sequences, requests);
         leaves = new LeafForwarder(node, session, sequences, leases, requests);
@@ -152,11 +163,42 @@ public final class Forwarder implements TransactionListener {
     }
 
     /// @param explain null unless the statement runs for EXPLAIN ANALYZE
-    public Forwarding of(Invocation statement, PlanReport.@Nullable Format explain) {
-        return (schema, standsAlone) ->
-                ahead.isEmpty()
-                        ? run(statement, schema, standsAlone, explain)
-                        : takeAhead(statement.handle());
+    public Forwarding of(Invocation invocation, PlanReport.@Nullable Format explain) {
+        return new Forwarding() {
+            @Override
+            public @Nullable ForwardedResult run(Schema schema, RowStatement statement) {
+                return ahead.isEmpty()
+                        ? runNext(invocation, statement, schema, explain)
+                        : takeAhead(invocation.handle());
+            }
+
+            @Override
+            public @Nullable Route predict(Schema schema, RowStatement statement) {
+                return isEnabled()
+                        ? predictRoute(locate(invocation, schema), statement, schema)
+                        : null;
+            }
+        };
+    }
+
+    private boolean isEnabled() {
+        return !block.isInRoutine()
+                && node.isEnabled()
+                && session.settings().forStatements().forwards();
+    }
+
+    private @Nullable Route predictRoute(Located located, RowStatement statement, Schema schema) {
+        noteFacts(located, statement, schema, false);
+        Route route = router.route(statement, located.plan());
+        if (route.place().is(Route.Place.GATEWAY)) {
+            return null;
+        }
+        Batch batch = new Batch(session, statements.planner(), schema);
+        if (batch.candidateOf(located.invocation(), located.plan(), located.nested()) == null) {
+            statement.note(Fact.FORWARDING_FAILED);
+            return null;
+        }
+        return route;
     }
 
     private ForwardedResult takeAhead(StatementHandle handle) {
@@ -170,42 +212,41 @@ public final class Forwarder implements TransactionListener {
         return next.result();
     }
 
-    private @Nullable ForwardedResult run(
+    private @Nullable ForwardedResult runNext(
             Invocation invocation,
+            RowStatement statement,
             Schema schema,
-            boolean standsAlone,
             PlanReport.@Nullable Format explain) {
-        if (block.isInRoutine()) {
-            return null;
+        if (!block.isInRoutine()) {
+            endObservation();
         }
-        endObservation();
-        if (!node.isEnabled() || !session.settings().forStatements().forwards()) {
+        if (!isEnabled()) {
             return null;
         }
         if (lastPlan != null && lastValues == null) {
             lastValues = sequences.endJournal();
         }
-        Routed statement =
-                route(invocation, statements.planner().genericPlanOf(invocation.handle(), schema));
-        ForwardedResult result = forward(statement, schema, standsAlone, explain);
+        Located located = locate(invocation, schema);
+        ForwardedResult result = forward(located, statement, schema, explain);
         if (result == null && schema.temporaryNamespace() == null) {
-            observed = statement;
+            observed = located;
             session.nestedTables().start();
         }
         return result;
     }
 
-    private Routed route(Invocation invocation, CompiledPlan generic) {
+    private Located locate(Invocation invocation, Schema schema) {
+        CompiledPlan generic = statements.planner().genericPlanOf(invocation.handle(), schema);
         if (generic.physical().bySelectivity() != null && generic.physical().pruning() == null) {
             // This spares a local statement estimating its values twice.
-            Routed early = new Routed(invocation, generic, homeOf(generic, invocation));
+            Located early = new Located(invocation, generic, homeOf(generic, invocation));
             if (early.isAt(node.env().node())) {
                 return early;
             }
         }
         CompiledPlan plan =
                 statements.planner().variantOf(generic, invocation.handle(), invocation.values());
-        return new Routed(invocation, plan, homeOf(plan, invocation));
+        return new Located(invocation, plan, homeOf(plan, invocation));
     }
 
     private @Nullable Home homeOf(CompiledPlan plan, Invocation invocation) {
@@ -222,40 +263,81 @@ public final class Forwarder implements TransactionListener {
     }
 
     private @Nullable ForwardedResult forward(
-            Routed statement,
+            Located located,
+            RowStatement statement,
             Schema schema,
-            boolean standsAlone,
             PlanReport.@Nullable Format explain) {
         NodeId self = node.env().node();
-        boolean looksAhead = !standsAlone && explain == null;
-        if (looksAhead ? staysWithin(self, statement) : statement.isAt(self)) {
+        boolean looksAhead =
+                !statement.has(Fact.STANDS_ALONE)
+                        && explain == null
+                        && usesTables(located)
+                        && !staysWithin(self, located);
+        noteFacts(located, statement, schema, looksAhead);
+        // Looking ahead may wait for the client, so it is done only where it can change the route.
+        Iterator<Upcoming> following =
+                looksAhead && !statement.has(Fact.BOUND_TO_SESSION)
+                        ? following()
+                        : Collections.emptyIterator();
+        statement.noteIf(following.hasNext(), Fact.PIPELINED);
+
+        Route route = router.route(statement, located.plan());
+        if (route.place().is(Route.Place.GATEWAY)) {
             return null;
         }
-        Home home = statement.isAt(self) ? null : statement.home();
-        if ((home == null && !(looksAhead && usesTables(statement)))
-                || !starter.mayForward(schema)
-                || hasUpdatableCursor.getAsBoolean()
-                || !requests.canDescribeSession()
-                || !node.env().allows(Shortcut.FORWARD)) {
-            return null;
-        }
-        Iterator<Upcoming> following = looksAhead ? following() : Collections.emptyIterator();
-        ForwardedResult result;
-        if (following.hasNext()) {
-            result = runPipeline(statement, home, following, schema);
-        } else if (home == null
-                || (explain == null && takesOneRequest(statement.plan(), home, standsAlone))) {
-            return null;
-        } else {
-            result = runAlone(statement, home, standsAlone, schema, explain);
-        }
+        ForwardedResult result =
+                route.place().is(Route.Place.PIPELINE)
+                        ? runPipeline(
+                                located,
+                                located.isAt(self) ? null : located.home(),
+                                following,
+                                schema)
+                        : runAlone(located, route, schema, explain);
         if (result == null) {
+            statement.note(Fact.FORWARDING_FAILED);
             Cancellation.check();
         }
         return result;
     }
 
-    private static boolean usesTables(Routed statement) {
+    /// Notes where the statement's keys are and, if it could leave this node, what else its route depends on.
+    private void noteFacts(
+            Located located, RowStatement statement, Schema schema, boolean looksAhead) {
+        Home home = located.home();
+        if (home == null) {
+            statement.note(Fact.NO_SINGLE_LEADER);
+        } else if (located.isAt(node.env().node())) {
+            statement.note(Fact.LED_HERE);
+        } else {
+            statement.note(Fact.LED_BY_OTHER_NODE);
+            statement.noteIf(located.nested().ranStatements(), Fact.ROUTINES_RUN_STATEMENTS);
+            statement.noteIf(located.nested().writes(), Fact.ROUTINES_WRITE);
+            statement.noteIf(
+                    !hasTimestamp(located.plan()) && node.leaves().leadsOracle(home.node()),
+                    Fact.NEEDS_TIMESTAMP_FROM_LEADER);
+            statement.noteIf(
+                    statement.has(Fact.STANDS_ALONE) && !canDelegateCommit(),
+                    Fact.COMMIT_BOUND_TO_SESSION);
+        }
+        if (looksAhead || statement.has(Fact.LED_BY_OTHER_NODE)) {
+            statement.noteIf(!canDelegate(schema), Fact.BOUND_TO_SESSION);
+        }
+    }
+
+    private boolean canDelegate(Schema schema) {
+        return starter.mayForward(schema)
+                && !hasUpdatableCursor.getAsBoolean()
+                && requests.canDescribeSession()
+                && node.env().allows(Shortcut.FORWARD);
+    }
+
+    private boolean canDelegateCommit() {
+        return channels.mark() == 0
+                && !locks.holdsAdvisoryLocks()
+                && node.env().allows(Shortcut.FORWARD_COMMIT);
+    }
+
+    private static boolean usesTables(Located statement) {
         Forwardability known = statement.plan().forwardability();
         return statement.home() != null || (known.isSuited() && !known.keys().isEmpty());
     }
@@ -270,25 +352,17 @@ public final class Forwarder implements TransactionListener {
                 : Collections.emptyIterator();
     }
 
-    /// Whether the statement reads or locks one key and needs nothing else, which takes less CPU time than forwarding it. It is
-    /// forwarded all the same if it needs a timestamp too, and the other node has the oracle.
-    private boolean takesOneRequest(CompiledPlan plan, Home home, boolean standsAlone) {
+    /// Whether a statement on one key could run here without a call to the oracle.
+    private boolean hasTimestamp(CompiledPlan plan) {
         InternalTransaction open = active.current();
-        boolean hasTimestamp = open != null && open.startedAt() != null;
-        if (plan.isPointQuery()) {
-            hasTimestamp = starter.mayReadNewest() ? leases.wasConfirmedLately() : hasTimestamp;
-        } else if (standsAlone
-                || !(plan.forwardability().isSingleRequest() || plan.pointLock() != null)
-                || active.isolation() != Isolation.READ_COMMITTED
-                || active.lockMode() != LockMode.PESSIMISTIC) {
-            return false;
-        }
-        return hasTimestamp || !node.leaves().leadsOracle(home.node());
+        return plan.isPointQuery() && starter.mayReadNewest()
+                ? leases.wasConfirmedLately()
+                : open != null && open.startedAt() != null;
     }
 
     /// Notes the tables that the routines of the last statement used, and their keys unless those were where they were expected.
     private void endObservation() {
-        Routed last = observed;
+        Located last = observed;
         if (last == null) {
             return;
         }
@@ -307,36 +381,29 @@ public final class Forwarder implements TransactionListener {
     }
 
     private @Nullable ForwardedResult runAlone(
-            Routed statement,
-            Home home,
-            boolean standsAlone,
-            Schema schema,
-            PlanReport.@Nullable Format explain) {
+            Located statement, Route route, Schema schema, PlanReport.@Nullable Format explain) {
+        Home home = Check.present(statement.home(), "another node leads its keys");
         Batch batch = new Batch(session, statements.planner(), schema);
-        Candidate only = batch.check(statement.invocation(), statement.plan());
+        Candidate only = batch.check(statement.invocation(), statement.plan(), statement.nested());
         if (only == null) {
             return null;
         }
-        if (!standsAlone || !only.writes()) {
-            return batch.add(only) ? keep(batch, leaves.runOn(home, batch, schema, explain)) : null;
+        if (route.place().is(Route.Place.WHOLE)) {
+            return wholes.run(only, route, home, schema, explain);
         }
-        // Queued notifications commit with the statement, and only within the lease of advisory
-        // locks.
-        return channels.mark() == 0
-                        && !locks.holdsAdvisoryLocks()
-                        && node.env().allows(Shortcut.FORWARD_COMMIT)
-                ? wholes.run(only, home, schema, explain)
-                : null;
+        return batch.add(only) ? keep(batch, leaves.runOn(home, batch, schema, explain)) : null;
     }
 
     /// Sends the statements to the first one's node if nearly all belong there, or a long first part does.
     ///
     /// @param home of the first; null if that is no other node
     private @Nullable ForwardedResult runPipeline(
-            Routed first, @Nullable Home home, Iterator<Upcoming> following, Schema schema) {
+            Located first, @Nullable Home home, Iterator<Upcoming> following, Schema schema) {
         Lookahead all = new Lookahead(first, following, schema);
         Batch batch = new Batch(session, statements.planner(), schema);
         if (home != null) {
+            // The part to send ends with the last statement that has its keys on that node.
+            // A stranger is a statement that would call another node from there.
             int count = 1;
             int strangers = 0;
             for (int i = 0; i < STATEMENTS_MAX && strangers <= STRANGERS_MAX && all.has(i); i++) {
@@ -360,7 +427,7 @@ public final class Forwarder implements TransactionListener {
     }
 
     /// Whether a statement of a pipeline calls no other node if it runs on this one, as far as known.
-    private boolean staysWithin(NodeId leader, Routed statement) {
+    private boolean staysWithin(NodeId leader, Located statement) {
         return statement.isAt(leader)
                 && (node.leaves().leadsOracle(leader) || !drawsSnapshot(statement.plan(), leader))
                 && !node.leaders()
@@ -464,9 +531,9 @@ public final class Forwarder implements TransactionListener {
                         instanceof PlanNode.Values;
     }
 
-    /// The statements of a pipeline, which are planned and routed as they are asked for. They end before the first that uses no table.
+    /// The statements of a pipeline, which are planned and located as they are asked for. They end before the first that uses no table.
     private final class Lookahead {
-        private final List<Routed> routed = new ArrayList<>();
+        private final List<Located> located = new ArrayList<>();
         private final Iterator<Upcoming> following;
         private final Schema schema;
 
@@ -475,43 +542,44 @@ public final class Forwarder implements TransactionListener {
 
         private boolean isOver;
 
-        Lookahead(Routed first, Iterator<Upcoming> following, Schema schema) {
+        Lookahead(Located first, Iterator<Upcoming> following, Schema schema) {
             this.following = following;
             this.schema = schema;
             untilNanos =
                     node.env().clock().nanos()
                             + TimeUnit.MILLISECONDS.toNanos(requests.limitMillis());
-            routed.add(first);
+            located.add(first);
         }
 
         boolean has(int position) {
-            while (position >= routed.size() && !isOver) {
+            while (position >= located.size() && !isOver) {
                 isOver = true;
                 try {
-                    Routed next =
+                    Located next =
                             node.env().clock().nanos() - untilNanos < 0 && following.hasNext()
-                                    ? route(following.next(), schema)
+                                    ? locate(following.next(), schema)
                                     : null;
                     if (next != null && usesTables(next)) {
-                        routed.add(next);
+                        located.add(next);
                         isOver = false;
                     }
                 } catch (QuorateException early) {
                     leaveToItsTurn(early);
                 }
             }
-            return position < routed.size();
+            return position < located.size();
         }
 
-        Routed get(int position) {
-            return routed.get(position);
+        Located get(int position) {
+            return located.get(position);
         }
 
         /// Adds the first statements until one cannot go with the others.
         void addTo(Batch batch, int countMax, Predicate<CompiledPlan> isWanted) {
             for (int i = 0; i < countMax && has(i) && isWanted.test(get(i).plan()); i++) {
                 try {
-                    Candidate next = batch.check(get(i).invocation(), get(i).plan());
+                    Candidate next =
+                            batch.check(get(i).invocation(), get(i).plan(), get(i).nested());
                     if (next == null || !batch.add(next)) {
                         return;
                     }
@@ -531,7 +599,7 @@ public final class Forwarder implements TransactionListener {
         }
     }
 
-    private @Nullable Routed route(Upcoming upcoming, Schema schema) {
+    private @Nullable Located locate(Upcoming upcoming, Schema schema) {
         long bytes = upcoming.sql().length();
         for (ByteSlice value : upcoming.values()) {
             bytes += value == null ? 0 : value.length();
@@ -561,7 +629,7 @@ public final class Forwarder implements TransactionListener {
                                         session.format()));
         Invocation invocation = new Invocation(handle, values, upcoming.rowsMax());
         CompiledPlan variant = statements.planner().variantOf(plan, handle, values);
-        return new Routed(invocation, variant, homeOf(variant, invocation));
+        return new Located(invocation, variant, homeOf(variant, invocation));
     }
 
     /// Returns the first result, and keeps the others for their statements.
@@ -570,8 +638,12 @@ public final class Forwarder implements TransactionListener {
         for (int i = 1; i < results.size(); i++) {
             ahead.add(new Ahead(sent.get(i).handle().source(), results.get(i)));
         }
-        if (sent.size() > 1 && 4 * results.size() < sent.size() + 4) {
-            statementsAlone = hasReturnedEarly ? sent.size() - Math.max(1, results.size()) : 0;
+        // The first result does not count: that statement would have run now anyway.
+        int ranAhead = results.size() - 1;
+        if (sent.size() > 1 && sent.size() > SENT_PER_AHEAD_MAX * ranAhead) {
+            // A first statement without a result runs here at once, so it is not among the rest.
+            int rest = sent.size() - Math.max(1, results.size());
+            statementsAlone = hasReturnedEarly ? rest : 0;
             hasReturnedEarly = true;
         }
         batch.keepFirst(results.size());

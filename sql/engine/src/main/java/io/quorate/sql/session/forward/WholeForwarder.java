@@ -2,18 +2,16 @@ package io.quorate.sql.session.forward;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Network.CallResult;
-import io.quorate.common.env.Shortcut;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.session.forward.ForwardReply.Ending;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.runner.ForwardedResult;
+import io.quorate.sql.session.runner.Route;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.LockMode;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,15 +36,15 @@ final class WholeForwarder {
 
     /// Null if it did not commit and never will. Throws TRANSACTION_RESOLUTION_UNKNOWN if that cannot be found out.
     @Nullable ForwardedResult run(
-            Candidate statement, Home home, Schema schema, PlanReport.@Nullable Format explain) {
-        PhysicalPlan plan = statement.plan().physical();
-        boolean isOptimistic =
-                session.transactions().active().lockMode() == LockMode.OPTIMISTIC
-                        || (!plan.access().locksRows()
-                                && !statement.plan().mayRunVolatileRoutine()
-                                && !statement.call().nested().ranStatements()
-                                && !statement.plan().contention().claimLockingRun()
-                                && node.env().allows(Shortcut.OPTIMISTIC_FIRST));
+            Candidate statement,
+            Route route,
+            Home home,
+            Schema schema,
+            PlanReport.@Nullable Format explain) {
+        boolean isOptimistic = route.locks().is(Route.Locks.AT_COMMIT);
+        if (!isOptimistic) {
+            statement.plan().contention().noteLockingRun();
+        }
         Receipt receipt =
                 node.leaves().openReceipt(Keys.receiptsNear(home.key(), home.region().range()));
         if (receipt == null) {

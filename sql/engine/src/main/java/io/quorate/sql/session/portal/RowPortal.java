@@ -7,6 +7,7 @@ import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.runner.ForwardedResult;
 import io.quorate.sql.session.runner.Forwarding;
+import io.quorate.sql.session.runner.Route;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementResult;
 import io.quorate.sql.session.runner.StatementRunner;
@@ -106,6 +107,11 @@ public final class RowPortal implements QueryPortal {
 
     public RowStatement statement() {
         return statement;
+    }
+
+    /// The route that it took, or before it has run the one that it would try first.
+    public Route route() {
+        return isBegun ? statement.lastRoute() : runner.predict(statement, forwarding.apply(0));
     }
 
     /// The plan that it ran by.

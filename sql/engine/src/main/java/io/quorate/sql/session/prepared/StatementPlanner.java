@@ -1,6 +1,5 @@
 package io.quorate.sql.session.prepared;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.check.Check;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
@@ -9,6 +8,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.access.AppliedPolicies;
 import io.quorate.sql.access.Principal;
@@ -245,10 +245,10 @@ public final class StatementPlanner {
         List<OutputColumn> columns = plan.physical().columns();
         if (!handle.hasColumns(columns)
                 && !handle.changeColumns(session, columns, session.login().client())) {
-if (session.transactions().starter().isDelegate()) {
-// The delegate may have prepared it long before the client did.
-throw Restart.NEEDS_GATEWAY.error();
-}
+            if (session.transactions().starter().isDelegate()) {
+                // The delegate may have prepared it long before the client did.
+                throw Restart.NEEDS_GATEWAY.error();
+            }
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "cached plan must not change result type")

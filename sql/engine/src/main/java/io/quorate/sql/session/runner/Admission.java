@@ -28,6 +28,7 @@ final class Admission {
     private final TransactionStarter starter;
     private final SchemaGuard guard;
     private final SessionLocks locks;
+    private final Router router;
 
     /// Gives a statement its transaction.
     interface TransactionSource {
@@ -44,7 +45,8 @@ final class Admission {
             InternalTransaction transaction,
             boolean canRestart) {}
 
-    Admission(SessionTransaction transactions) {
+    Admission(SessionTransaction transactions, Router router) {
+        this.router = router;
         active = transactions.active();
         visibleSchema = transactions.visibleSchema();
         starter = transactions.starter();
@@ -79,9 +81,13 @@ final class Admission {
             if (locks.waits() != waits && statement.canRestart() && !transaction.isOptimistic()) {
                 releaseReferenced(plan.locks(), mark);
             }
-            if (isFirstTry && needsNoFreshSnapshot(statement, plan, transaction)) {
+            boolean isFresh = statement.has(Fact.HAS_FRESH_TIMESTAMP);
+            // A delegate's transaction may be optimistic although its session is not.
+            if (router.route(statement, plan).view().is(Route.View.RECENT)
+                    && isFirstTry
+                    && (isFresh || !transaction.isOptimistic())) {
                 locks.fence();
-                transaction.acceptRecentSnapshot(statement.allowsRecentSnapshot());
+                transaction.acceptRecentSnapshot(isFresh);
             }
             if (guard.admit(schema, plan, transaction, isFirstTry)) {
                 transaction.setPlanCheck(() -> guard.admit(schema, plan, transaction, false));
@@ -94,17 +100,6 @@ final class Admission {
             source.refused();
             Cancellation.check();
         }
-    }
-
-    /// A plain INSERT locks its keys and their parents, and runs again if one has changed since its snapshot.
-    private boolean needsNoFreshSnapshot(
-            RowStatement statement, CompiledPlan plan, InternalTransaction transaction) {
-        return statement.allowsRecentSnapshot()
-                || (plan.forwardability().isPlainInsert()
-                        && statement.body() == null
-                        && statement.canRestart()
-                        && !transaction.isOptimistic()
-                        && !active.changesSchema());
     }
 
     /// Returns the schema of the plan whose locks are held. If a table was being changed, it is the one after the change.

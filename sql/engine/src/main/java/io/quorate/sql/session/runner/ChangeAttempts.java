@@ -1,10 +1,9 @@
 package io.quorate.sql.session.runner;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.check.Check;
-import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
@@ -28,13 +27,12 @@ import org.jspecify.annotations.Nullable;
 /// The runs of a statement that writes or locks rows.
 ///
 /// At READ COMMITTED it runs again in the same transaction when it meets a newer row. It keeps its locks, so each run gets
-/// further. A statement that stands alone commits by itself, and after any other conflict begins a new transaction. It is
-/// optimistic at first, unless it has a locking clause or can run a volatile routine.
+/// further. A statement whose [Route] lets it commit by itself begins a new transaction after any other conflict.
 final class ChangeAttempts implements Attempts<StatementResult>, Admission.TransactionSource {
     /// In how many transactions a statement runs before its conflict is the client's.
     private static final int TRANSACTIONS_MAX = 64;
 
-    /// How often a change of one row is tried without locks. A change of several has one try.
+    /// How often it is tried without locks if it fails before it has changed a row. Otherwise it has one try.
     private static final int OPTIMISTIC_TRIES = 2;
 
     /// How often it runs again as a deadlock's victim. A cycle through a lock of its session comes back each time.
@@ -50,7 +48,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     private final TransactionCompletion completion;
     private final SessionLocks locks;
     private final RowStatement statement;
-    private boolean standsAlone;
+    private boolean commitsItself;
     private int failedTransactions;
     private int deadlocks;
 
@@ -67,7 +65,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
             StatementRunner runner,
             SessionTransaction transactions,
             RowStatement statement,
-            boolean standsAlone) {
+            boolean commitsItself) {
         this.runner = runner;
         active = transactions.active();
         visibleSchema = transactions.visibleSchema();
@@ -75,7 +73,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
         completion = transactions.completion();
         locks = transactions.locks();
         this.statement = statement;
-        this.standsAlone = standsAlone;
+        this.commitsItself = commitsItself;
     }
 
     @Override
@@ -88,7 +86,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
             visibleSchema.reload();
         }
         Admitted admitted = runner.admit(statement, this, failedTransactions + restarts == 0);
-        if (standsAlone && admitted.plan().mayRunVolatileRoutine()) {
+        if (commitsItself && admitted.plan().mayRunVolatileRoutine()) {
             runner.sequences().startJournal();
         }
         StatementContext context = runner.contextOf(admitted, null);
@@ -97,20 +95,20 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                     () ->
                             execute(
                                     admitted.plan(),
-                                    runner.executionOf(statement, context, standsAlone));
+                                    runner.executionOf(statement, context, commitsItself));
             // The snapshot of a plain INSERT may lack commits from before it began. They must leave
             // no gap in a sequence.
             HeldRows rows =
-                    !standsAlone && admitted.plan().forwardability().isPlainInsert()
+                    !commitsItself && admitted.plan().forwardability().isPlainInsert()
                             ? runner.sequences().puttingBackForRerun(admitted.schema(), run)
                             : run.get();
 
             RowSource returned = rows.read();
-            if (standsAlone) {
+            if (commitsItself) {
                 isCommitting = true;
                 completion.commitAlone();
             }
-            return new StatementResult.Change(context, returned, affectedRows, standsAlone);
+            return new StatementResult.Change(context, returned, affectedRows, commitsItself);
         } catch (RuntimeException | Error failure) {
             context.close();
             throw failure;
@@ -174,46 +172,59 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     @Override
     public boolean retryAfter(QuorateException error) {
         return switch (Restart.of(error)) {
-case NEWER_ROW, STALE_PLAN -> restartWithLocks() || restartTransaction(true);
-case NEEDS_SESSION_TRANSACTION -> moveToSessionTransaction();
-// These are for a COPY, a DDL statement or a gateway around this statement.
-case STALE_PARTITION, STALE_CATALOG, NEEDS_GATEWAY, NEEDS_SESSION -> restartTransaction(false);
-case null -> restartTransaction(error.code() == ErrorCode.SERIALIZATION_FAILURE
-|| (error.code() == ErrorCode.DEADLOCK_DETECTED && ++deadlocks <= DEADLOCK_RETRIES));
-};
-}
+            case NEWER_ROW, STALE_PLAN -> restartWithLocks() || restartTransaction(true);
+            case NEEDS_SESSION_TRANSACTION -> moveToSessionTransaction();
+            // These are for a COPY, a DDL statement or a gateway around this statement.
+            case STALE_PARTITION, STALE_CATALOG, NEEDS_GATEWAY, NEEDS_SESSION ->
+                    restartTransaction(false);
+            case null ->
+                    restartTransaction(
+                            error.code() == ErrorCode.SERIALIZATION_FAILURE
+                                    || (error.code() == ErrorCode.DEADLOCK_DETECTED
+                                            && ++deadlocks <= DEADLOCK_RETRIES));
+        };
+    }
 
-/// Prepares another run in the same transaction, which keeps the row locks of this one. False if the statement's own
-/// transaction has no locks to keep, or has ended in its commit.
-private boolean restartWithLocks() {
-if (standsAlone && (isOptimistic() || isCommitting)) { return false; }
-restarts++;
-return true;
-}
+    /// Prepares another run in the same transaction, which keeps the row locks of this one. False if the statement's own
+    /// transaction has no locks to keep, or has ended in its commit.
+    private boolean restartWithLocks() {
+        if (commitsItself && (isOptimistic() || isCommitting)) {
+            return false;
+        }
+        restarts++;
+        return true;
+    }
 
-private boolean isOptimistic() {
-InternalTransaction transaction = active.current();
-return transaction != null && transaction.isOptimistic();
-}
+    private boolean isOptimistic() {
+        InternalTransaction transaction = active.current();
+        return transaction != null && transaction.isOptimistic();
+    }
 
-/// Prepares another run in the session's transaction, where later runs of the plan then begin.
-private boolean moveToSessionTransaction() {
-if (!standsAlone) { return false; }
-completion.abandonAlone();
-// Nothing conflicted, so the client expects no gap in its sequences.
-runner.sequences().putBack(runner.sequences().endJournal(), visibleSchema.schema());
-standsAlone = false;
-restarts = 0;
-Check.present(statement.lastPlan(), "it has run").contention().noteNeedsSessionTransaction();
-return true;
-}
+    /// Prepares another run in the session's transaction, where later runs of the plan then begin.
+    private boolean moveToSessionTransaction() {
+        if (!commitsItself) {
+            return false;
+        }
+        completion.abandonAlone();
+        // Nothing conflicted, so the client expects no gap in its sequences.
+        runner.sequences().putBack(runner.sequences().endJournal(), visibleSchema.schema());
+        statement.note(Fact.NEEDS_SESSION_TRANSACTION);
+        commitsItself = false;
+        restarts = 0;
+        Check.present(statement.lastPlan(), "it has run")
+                .contention()
+                .noteNeedsSessionTransaction();
+        return true;
+    }
 
-/// Rolls back the statement's own transaction, if it has one. True if the statement is to run in a new one.
-private boolean restartTransaction(boolean isConflict) {
-if (!standsAlone) { return false; }
-boolean isOptimistic = isOptimistic();
-completion.abandonAlone();
-// Another run would take as long, and hold garbage collection back again.
+    /// Rolls back the statement's own transaction, if it has one. True if the statement is to run in a new one.
+    private boolean restartTransaction(boolean isConflict) {
+        if (!commitsItself) {
+            return false;
+        }
+        boolean isOptimistic = isOptimistic();
+        completion.abandonAlone();
+        // Another run would take as long, and hold garbage collection back again.
         boolean hasExpired = own != null && own.hasExpired();
         if (!isConflict || hasExpired || ++failedTransactions >= TRANSACTIONS_MAX) {
             return false;
@@ -222,6 +233,8 @@ completion.abandonAlone();
         if (plan != null && isOptimistic && affectedRows == 1) {
             plan.contention().noteConflict();
         }
+        statement.noteIf(
+                affectedRows > 0 || failedTransactions >= OPTIMISTIC_TRIES, Fact.CONTENDED);
         restarts = 0;
         locks.rollbackTo(0);
         return true;
@@ -229,15 +242,16 @@ completion.abandonAlone();
 
     @Override
     public InternalTransaction open(Schema schema, CompiledPlan plan) {
-        if (!standsAlone || restarts > 0) {
+        Route route = runner.route(statement, plan);
+        // A new plan may have another route, which applies unless a transaction is under way.
+        commitsItself &= restarts > 0 || route.commitsItself();
+        if (!commitsItself || restarts > 0) {
             return starter.forStatement(schema);
         }
-        boolean isOptimistic =
-                failedTransactions < (affectedRows > 1 ? 1 : OPTIMISTIC_TRIES)
-                        && !plan.physical().access().locksRows()
-                        && !plan.mayRunVolatileRoutine()
-                        && !plan.contention().claimLockingRun()
-                        && runner.allows(Shortcut.OPTIMISTIC_FIRST);
+        boolean isOptimistic = route.locks().is(Route.Locks.AT_COMMIT);
+        if (!isOptimistic) {
+            plan.contention().noteLockingRun();
+        }
         InternalTransaction transaction =
                 starter.beginAlone(isOptimistic ? LockMode.OPTIMISTIC : active.lockMode());
         own = transaction;
@@ -248,7 +262,7 @@ completion.abandonAlone();
 
     @Override
     public void refused() {
-        if (standsAlone && restarts == 0) {
+        if (commitsItself && restarts == 0) {
             completion.abandonAlone();
         }
     }

@@ -7,8 +7,12 @@ import org.jspecify.annotations.Nullable;
 public interface Forwarding {
     Forwarding NONE = (_, _) -> null;
 
-    /// Null if it is to run here. Nothing but sequence values, which it will use, is left of an attempt then.
-    ///
-    /// @param standsAlone whether it is its whole transaction
-    @Nullable ForwardedResult run(Schema schema, boolean standsAlone);
+    /// Notes where the statement's keys are, and sends it there if its [Route] says so. Null if it is to run here. Nothing but
+    /// sequence values, which it will use, is left of an attempt then.
+    @Nullable ForwardedResult run(Schema schema, RowStatement statement);
+
+    /// The route on which [#run] would send the statement; null if it would run here.
+    default @Nullable Route predict(Schema schema, RowStatement statement) {
+        return null;
+    }
 }

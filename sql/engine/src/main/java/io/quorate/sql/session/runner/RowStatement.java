@@ -1,9 +1,12 @@
 package io.quorate.sql.session.runner;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.plan.explain.Meter;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +21,11 @@ public final class RowStatement {
     private @Nullable ToLongFunction<ExecutionContext> body;
     private int rowsMax;
     private boolean canRestart = true;
-    private boolean allowsRecentSnapshot;
+    private final Set<Fact> facts = EnumSet.noneOf(Fact.class);
     private @Nullable CompiledPlan plan;
     private @Nullable Schema plannedFor;
+    private @Nullable Route route;
+    private @Nullable CompiledPlan routedFor;
 
     /// @param planning gives a plan that the session's role may run
     /// @param meter measures its operators; null for none
@@ -31,6 +36,7 @@ public final class RowStatement {
         this.planning = planning;
         this.parameters = parameters;
         this.meter = meter;
+        noteIf(meter != null, Fact.MEASURED);
     }
 
     public static RowStatement of(Function<Schema, CompiledPlan> planning) {
@@ -41,6 +47,7 @@ public final class RowStatement {
     /// the plan's table, and returns the number of changed rows.
     public RowStatement executedBy(ToLongFunction<ExecutionContext> work) {
         body = work;
+        note(Fact.EXECUTED_BY_CALLER);
         return this;
     }
 
@@ -53,14 +60,38 @@ public final class RowStatement {
         rowsMax = rows;
     }
 
-    /// Promises that this node has drawn a timestamp since the client sent the statement, and that the transaction has locked
-    /// nothing since then.
-    public void allowRecentSnapshot() {
-        allowsRecentSnapshot = true;
+    /// Adds a fact, after which the route is chosen again.
+    public void note(Fact fact) {
+        facts.add(fact);
+        routedFor = null;
     }
 
-    boolean allowsRecentSnapshot() {
-        return allowsRecentSnapshot;
+    public void noteIf(boolean holds, Fact fact) {
+        if (holds) {
+            note(fact);
+        }
+    }
+
+    public boolean has(Fact fact) {
+        return facts.contains(fact);
+    }
+
+    Set<Fact> facts() {
+        return facts;
+    }
+
+    /// Null unless it was chosen for this plan and all facts so far.
+    @Nullable Route routeFor(CompiledPlan current) {
+        return routedFor == current ? route : null;
+    }
+
+    void setRoute(CompiledPlan current, Route chosen) {
+        routedFor = current;
+        route = chosen;
+    }
+
+    public Route lastRoute() {
+        return Check.present(route, "it has run");
     }
 
     /// False if its parent executes it, as COPY does. It then locks the tables of all its foreign keys beforehand, because a
@@ -71,6 +102,7 @@ public final class RowStatement {
 
     void forbidRestart() {
         canRestart = false;
+        note(Fact.EXECUTED_BY_CALLER);
     }
 
     int rowsMax() {

@@ -1,9 +1,8 @@
 package io.quorate.sql.session.runner;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.check.Check;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
@@ -39,8 +38,6 @@ final class RunLocks implements OnDemandLocks {
 
     /// A partitioned table stands for all its partitions.
     private final Set<Lock> admittedForKeys = new HashSet<>();
-
-    
 
     /// @param plan null for deferred checks
     /// @param canRestart see [RowStatement#canRestart]
@@ -122,9 +119,6 @@ final class RunLocks implements OnDemandLocks {
 
     private QuorateException outdated(TableDescriptor table) {
         Restart reason = canRestart ? Restart.STALE_PLAN : Restart.STALE_PARTITION;
-return reason.error(
-                "table \"" + table.name() + "\" has changed while the statement ran");
+        return reason.error("table \"" + table.name() + "\" has changed while the statement ran");
     }
-
-    
 }

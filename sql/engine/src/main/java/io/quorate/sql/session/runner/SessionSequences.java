@@ -1,8 +1,8 @@
 package io.quorate.sql.session.runner;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;

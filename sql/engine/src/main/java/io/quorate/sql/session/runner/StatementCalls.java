@@ -1,9 +1,9 @@
 package io.quorate.sql.session.runner;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.RandomSource;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;

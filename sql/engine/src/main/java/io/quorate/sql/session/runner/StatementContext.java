@@ -38,7 +38,7 @@ public final class StatementContext implements AutoCloseable {
     private @Nullable CompiledPlan plan;
 
     /// Only a plan that writes takes any.
-private OnDemandLocks runLocks = OnDemandLocks.NONE;
+    private OnDemandLocks runLocks = OnDemandLocks.NONE;
 
     /// Null unless EXPLAIN ANALYZE measures this statement or one around it.
     private @Nullable Meter keyMeter;
@@ -123,10 +123,6 @@ private OnDemandLocks runLocks = OnDemandLocks.NONE;
                 firesTriggers ? functions.session().usage().tally() : new UsageTally(),
                 functions.env().clusterVersion());
     }
-
-    
-
-    
 
     /// What its functions see of the session.
     public CallContext calls() {

@@ -1,11 +1,11 @@
 package io.quorate.sql.session.runner;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Shortcut;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.region.api.RowLock;
 import io.quorate.sql.access.ErrorDetails;
 import io.quorate.sql.catalog.Catalog;
@@ -43,8 +43,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the statements of a session: it plans, locks tables, takes a snapshot, executes, and after a conflict undoes and
-/// retries. COPY and DDL run their inner statements through it too, as children of their own [StatementContext].
+/// Runs the statements of a session, each on its [Route]: it plans, locks tables, takes a snapshot and executes. After a
+/// [Restart] it undoes the run and makes another. Routines, COPY and DDL run their inner statements through it too.
 public final class StatementRunner {
     private static final @Nullable Object[] NO_PARAMETERS = {};
 
@@ -62,6 +62,7 @@ public final class StatementRunner {
     private final Stages stages;
     private final NoticeQueue notices;
     private final CheckReplanner.Planning planning;
+    private final Router router;
     private final Admission admission;
     private final Admission.TransactionSource inSession;
 
@@ -69,8 +70,6 @@ public final class StatementRunner {
     private List<TableDescriptor> changedTables = List.of();
 
     private boolean isChangingSchema;
-
-    
 
     public StatementRunner(
             SessionFunctions functions,
@@ -89,7 +88,8 @@ public final class StatementRunner {
         visibleSchema = transactions.visibleSchema();
         starter = transactions.starter();
         guard = transactions.guard();
-        admission = new Admission(transactions);
+        router = new Router(transactions, functions.env());
+        admission = new Admission(transactions, router);
         inSession = admission.inSession();
     }
 
@@ -102,52 +102,64 @@ public final class StatementRunner {
         Cancellation.check();
         block.requireUsable();
         beginLocks();
-        boolean standsAlone = block.takeStandsAlone();
+        statement.noteIf(block.takeStandsAlone(), Fact.STANDS_ALONE);
+        statement.noteIf(inParts, Fact.FETCHED_IN_PARTS);
         starter.refreshSchema();
         transactions.clock().beginStatement();
-        ForwardedResult forwarded = forwarding.run(visibleSchema.schema(), standsAlone);
+        ForwardedResult forwarded = forwarding.run(visibleSchema.schema(), statement);
         if (forwarded != null) {
             statement.ranBy(forwarded.plan());
             changedTables = forwarded.plan().physical().changedTables();
             return forwarded;
         }
         Schema schema = visibleSchema.schema();
-        CompiledPlan plan = statement.planFor(schema);
-        PhysicalPlan physical = plan.physical();
+        PhysicalPlan physical = statement.planFor(schema).physical();
         visibleSchema.requireWritable(physical, physical.kind().name());
-        if (!physical.writes()
-                && ((standsAlone && !plan.callsVolatileRoutine())
-                        || transactions.active().isReadOnly())) {
-            starter.beginStaleIfAllowed(schema);
+        return runHere(statement, schema);
+    }
+
+    /// Follows the statement's route. If that is closed, it notes so and follows the next.
+    private StatementResult runHere(RowStatement statement, Schema schema) {
+        while (true) {
+            Route route = route(statement, Check.present(statement.lastPlan(), "it is planned"));
+            if (route.view().is(Route.View.STALE) && !starter.beginStale(schema)) {
+                statement.note(Fact.STALE_READ_FAILED);
+            } else if (route.view().is(Route.View.NEWEST)) {
+                StatementResult query = openPointQuery(statement);
+                if (query != null) {
+                    return query;
+                }
+                statement.note(Fact.NEWEST_READ_FAILED);
+            } else if (route.locks().is(Route.Locks.NONE)
+                    || route.locks().is(Route.Locks.AS_FETCHED)) {
+                StatementResult query = openQuery(statement);
+                if (query != null) {
+                    return query;
+                }
+                statement.note(Fact.LOCKING_AS_FETCHED_FAILED);
+            } else {
+                return change(statement, route.commitsItself());
+            }
         }
-        StatementResult query = null;
-        if (!inParts
-                && (plan.isPointQuery() || (plan.pointLock() != null && !standsAlone))
-                && statement.meter() == null) {
-            query = openPointQuery(statement);
-        }
-        if (query == null
-                && (!physical.writes() || (inParts && block.isInBlock() && plan.canStream()))) {
-            query = openQuery(statement, inParts);
-        }
-        if (query != null) {
-            return query;
-        }
-        boolean commitsItself =
-                standsAlone
-                        && block.isFresh()
-                        && !plan.contention().needsSessionTransaction()
-                        // Otherwise the whole statement would run in vain before a trigger writes.
-                        && !plan.triggers().likelyWrite()
-                        && physical.changedTables().stream()
-                                .noneMatch(transactions.temporary()::has);
+    }
+
+    /// The route that [#run] would try first.
+    public Route predict(RowStatement statement, Forwarding forwarding) {
+        statement.noteIf(block.standsAlone(), Fact.STANDS_ALONE);
+        Schema schema = visibleSchema.schema();
+        Route elsewhere = forwarding.predict(schema, statement);
+        return elsewhere != null ? elsewhere : route(statement, statement.planFor(schema));
+    }
+
+    private StatementResult change(RowStatement statement, boolean commitsItself) {
         return retrying(
                 UndoLog.Scope.ROW_RETRY,
                 new ChangeAttempts(this, transactions, statement, commitsItself));
     }
 
     /// Null if it locks rows and cannot do so as they are fetched.
-    private @Nullable StatementResult openQuery(RowStatement statement, boolean inParts) {
+    private @Nullable StatementResult openQuery(RowStatement statement) {
+        boolean inParts = statement.has(Fact.FETCHED_IN_PARTS);
         Admitted admitted = admit(statement, inSession, true);
         CompiledPlan plan = admitted.plan();
         InternalView view = inParts && plan.canStream() ? viewOf(admitted) : null;
@@ -172,7 +184,7 @@ public final class StatementRunner {
     /// Begins a query of one row on that row's newest version, which spares the call of the oracle. Null if it needs a
     /// snapshot after all; nothing but its key is evaluated by then, and its row may be locked.
     private @Nullable StatementResult openPointQuery(RowStatement statement) {
-        if (!starter.mayReadNewest() || !allows(Shortcut.POINT_READ)) {
+        if (!functions.env().allows(Shortcut.POINT_READ)) {
             return null;
         }
         Schema schema = admission.lockTables(statement);
@@ -450,10 +462,7 @@ public final class StatementRunner {
         PhysicalPlan physical = plan.physical();
         RowStatement statement = RowStatement.of(_ -> plan);
         if (physical.kind() == PhysicalPlan.Kind.SELECT && physical.writes()) {
-            return new FinishedQuery(
-                    retrying(
-                            UndoLog.Scope.ROW_RETRY,
-                            new ChangeAttempts(this, transactions, statement, false)));
+            return new FinishedQuery(change(statement, false));
         }
         SchemaTransaction changes = starter.changes();
         changes.blockWritesAndRowLocks(physical.changedTables());
@@ -488,8 +497,6 @@ public final class StatementRunner {
         }
     }
 
-    
-
     /// Whether a DDL statement runs that allows no other inside it.
     public boolean refusesSchemaChange() {
         return isChangingSchema && !starter.changes().allowsNesting();
@@ -519,7 +526,7 @@ public final class StatementRunner {
                 () -> transactions.locks().restartable(() -> attemptUntilDone(scope, attempts)));
     }
 
-    /// The one retry loop.
+    /// The retry loop of statements.
     private <T> T attemptUntilDone(UndoLog.Scope scope, Attempts<T> attempts) {
         UndoLog.Mark mark = transactions.undo().mark(scope);
         usage.beginAttempt();
@@ -567,7 +574,11 @@ public final class StatementRunner {
         return functions.sequences();
     }
 
-    boolean allows(Shortcut shortcut) {
-        return functions.env().allows(shortcut);
+    /// The route of a statement that the forwarder has left here. That is final, also if it gets another plan.
+    Route route(RowStatement statement, CompiledPlan plan) {
+        statement.noteIf(
+                !router.route(statement, plan).place().is(Route.Place.GATEWAY),
+                Fact.FORWARDING_FAILED);
+        return router.route(statement, plan);
     }
 }

@@ -1,8 +1,7 @@
 package io.quorate.sql.session.transaction;
 
-import io.quorate.common.error.Restart;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;

@@ -82,11 +82,16 @@ public final class TransactionBlock {
         isSyncExpected = true;
     }
 
-    /// Whether the running statement is its whole transaction. Asked once per statement.
+    /// Whether the running statement is its whole transaction.
+    public boolean standsAlone() {
+        return isSyncExpected && isFresh() && !isInRoutine();
+    }
+
+    /// As [#standsAlone], and false for the statements inside this one.
     public boolean takeStandsAlone() {
-        boolean isLast = isSyncExpected;
+        boolean standsAlone = standsAlone();
         isSyncExpected = false;
-        return isLast && isFresh() && !isInRoutine();
+        return standsAlone;
     }
 
     /// At a Sync or an error.

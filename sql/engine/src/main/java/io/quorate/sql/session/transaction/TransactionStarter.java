@@ -132,15 +132,18 @@ public final class TransactionStarter {
         return begun;
     }
 
-    /// Before a query that is its whole transaction, or the first of a read-only one: begins that on a stale snapshot,
-    /// if the session allows it and there is one with the schema that the query was bound against.
-    public void beginStaleIfAllowed(Schema bound) {
-        if (active.hasSnapshot() || !isStaleAllowed() || bound.temporaryNamespace() != null) {
-            return;
-        }
+    /// Whether the session allows the transaction to begin on a stale snapshot.
+    public boolean mayReadStale() {
+        return isStaleAllowed()
+                && !active.hasSnapshot()
+                && visibleSchema.schema().temporaryNamespace() == null;
+    }
+
+    /// Begins the transaction on a stale snapshot. False if there is none with the schema that its query was bound against.
+    public boolean beginStale(Schema bound) {
         NodeTransactions.Stale stale = manager.beginStale(stalenessNanosMax());
         if (stale == null) {
-            return;
+            return false;
         }
         block.startImplicit();
         active.set(stale.transaction());
@@ -148,10 +151,11 @@ public final class TransactionStarter {
             guard.fixConfirmed(bound.catalog());
             active.setSnapshot(Snapshot.STALE, stale.lagNanos());
             isUnused = true;
-        } else {
-            active.set(null);
-            stale.transaction().rollback();
+            return true;
         }
+        active.set(null);
+        stale.transaction().rollback();
+        return false;
     }
 
     /// Catches up with schema changes that this node may have missed. That needs other nodes, so not while it may

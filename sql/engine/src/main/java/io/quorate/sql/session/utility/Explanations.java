@@ -197,6 +197,7 @@ final class Explanations {
             summary.clear();
         }
         if (options.style().verbose()) {
+            summary.put("Route", portal.route().describe());
             summary.put("Planner", plan.physical().planning().path().title());
         }
         List<@Nullable Object[]> rows = new ArrayList<>();

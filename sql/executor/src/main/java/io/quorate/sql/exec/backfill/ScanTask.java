@@ -1,11 +1,11 @@
 package io.quorate.sql.exec.backfill;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Tag;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.runtime.ExecutionContext;

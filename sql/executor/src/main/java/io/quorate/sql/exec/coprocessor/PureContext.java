@@ -1,9 +1,8 @@
 package io.quorate.sql.exec.coprocessor;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.env.RandomSource;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
 import io.quorate.sql.function.LockCalls;
@@ -46,7 +45,7 @@ public final class PureContext implements CallContext {
     }
 
     private static QuorateException noSession() {
-        return Restart.NEEDS_SESSION.error( "there is no session where the rows are");
+        return Restart.NEEDS_SESSION.error("there is no session where the rows are");
     }
 
     @Override

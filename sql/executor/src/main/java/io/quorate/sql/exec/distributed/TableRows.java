@@ -1,9 +1,7 @@
 package io.quorate.sql.exec.distributed;
 
-import io.quorate.common.error.Restart;
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.exec.coprocessor.FragmentResult;
 import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.type.SqlType;
@@ -57,7 +55,7 @@ final class TableRows implements RowSource {
     private FragmentResult read(ByteSlice result) {
         FragmentResult made = FragmentResult.read(types, result);
         if (made == null) {
-            throw Restart.NEEDS_SESSION.error( "a region leaves its rows to the gateway");
+            throw Restart.NEEDS_SESSION.error("a region leaves its rows to the gateway");
         }
         return made;
     }

@@ -1,0 +1,106 @@
+package io.quorate.tests.sim.locality;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.tests.sim.locality.Shop.Placement;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The routes that EXPLAIN prints for a client whose node leads nothing, and where its statements then run.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RoutesTest {
+    private final Shop shop = Shop.empty(Placement.FAR);
+
+    RoutesTest() {
+        shop.ask("CREATE TABLE t (id int PRIMARY KEY, v int)");
+        shop.ask("CREATE TABLE watched (id int PRIMARY KEY, v int)");
+        shop.ask("INSERT INTO t VALUES (1, 0), (2, 0)");
+        shop.ask(
+                "CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'");
+        shop.ask(
+                "CREATE TRIGGER pass BEFORE UPDATE ON watched FOR EACH ROW EXECUTE FUNCTION pass()");
+    }
+
+    @AfterEach
+    void reset() {
+        shop.ask("ROLLBACK");
+        shop.ask("DISCARD ALL");
+    }
+
+    @AfterAll
+    void close() {
+        shop.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    SELECT 1 | SELECT v FROM t WHERE id < 3 | forwarded; statement snapshot; no row locks | one other node leads its keys
+                    SELECT 1 | UPDATE t SET v = 1 WHERE id = 1 | forwarded with its commit; statement snapshot; row locks at commit | it can run again after a conflict
+                    SELECT 1 | UPDATE watched SET v = 1 WHERE id = 1 | forwarded with its commit; statement snapshot; row locks at once | it can run a trigger or a volatile routine
+                    SELECT pg_advisory_lock(1) | UPDATE t SET v = 1 WHERE id = 1 | on the gateway; statement snapshot; row locks at commit | the session has notifications or advisory locks
+                    BEGIN; UPDATE t SET v = 2 | SELECT v FROM t WHERE id = 1 FOR UPDATE | on the gateway; newest version; row locks at once | it needs only one request
+                    BEGIN; UPDATE t SET v = 2 | INSERT INTO t VALUES (3, 0) | on the gateway; recent snapshot; row locks at once | it reads only what it locks
+                    BEGIN ISOLATION LEVEL SERIALIZABLE | DELETE FROM t WHERE id = 1 | forwarded; transaction snapshot; row locks at once | it runs in the session's transaction
+                    SET transaction_mode = optimistic; BEGIN | DELETE FROM t WHERE id = 1 | forwarded; statement snapshot; row locks at commit | the session is optimistic
+                    BEGIN; LOCK t | SELECT v FROM t WHERE id = 1 | on the gateway; newest version; no row locks | it depends on the session's state
+                    SET read_consistency = stale | SELECT v FROM t | on the gateway; stale snapshot; no row locks | the session allows stale reads
+                    CREATE TEMP TABLE own (v int) | UPDATE own SET v = 1 | on the gateway; statement snapshot; row locks at once | another node cannot run it
+                    """)
+    void aStatementRunsWhereExplainSays(String before, String sql, String choices, String reason) {
+        for (String statement : before.split(";", -1)) {
+            shop.ask(statement);
+        }
+        String route = routeOf("EXPLAIN VERBOSE " + sql);
+        assertThat(route.replaceAll(" \\(.*?\\)", "")).isEqualTo("Route: " + choices);
+        assertThat(route).contains("(" + reason + ")");
+        assertThat(isForwarded(sql)).isEqualTo(choices.startsWith("forwarded"));
+    }
+
+    @Test
+    void analyzePrintsTheRouteOfTheLastRun() {
+        String sql = "UPDATE t SET v = pg_backend_pid() WHERE id = 2";
+        assertThat(routeOf("EXPLAIN VERBOSE " + sql)).startsWith("Route: forwarded");
+        assertThat(routeOf("EXPLAIN ANALYZE VERBOSE " + sql))
+                .startsWith("Route: on the gateway (another node cannot run it)");
+    }
+
+    @Test
+    void aReadOnlyTransactionMayExplainAChange() {
+        shop.ask("BEGIN READ ONLY");
+        assertThat(routeOf("EXPLAIN VERBOSE DELETE FROM t")).contains("row locks at once");
+    }
+
+    @Test
+    void aUsersUnsupportedFeatureDoesNotKeepThePlanOnItsGateway() {
+        shop.ask("CREATE TABLE units (id int PRIMARY KEY, unit text)");
+        shop.ask("INSERT INTO units VALUES (1, 'timezone')");
+        String sql = "SELECT date_trunc(unit, timestamp '2020-01-01') FROM units WHERE id < 3";
+        // The later runs use a cached plan.
+        for (int run = 0; run < 3; run++) {
+            assertThat(shop.failureOf(sql)).isEqualTo("0A000");
+        }
+        shop.ask("UPDATE units SET unit = 'day'");
+        assertThat(isForwarded(sql)).isTrue();
+    }
+
+    private String routeOf(String explain) {
+        return shop.ask(explain).stream()
+                .filter(line -> line.startsWith("Route: "))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private boolean isForwarded(String sql) {
+        long before = shop.counter("quorate_sql_forwarded_total");
+        shop.ask(sql);
+        return shop.counter("quorate_sql_forwarded_total") > before;
+    }
+}
