@@ -1,9 +1,9 @@
 package io.quorate.region;
 
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Promise;
-import io.quorate.common.env.Tasks;
 import io.quorate.common.event.Events;
+import io.quorate.common.internal.Periodic;
+import io.quorate.common.internal.Periodic.Option;
 import io.quorate.raftstore.internal.DiskReserve;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.StorageEngine;
@@ -24,17 +24,17 @@ final class EngineMonitor {
     private final DiskReserve reserve;
     private final Runnable onLowDisk;
     private final LongAdder stalls;
-    private final Promise<Boolean> stopped = new Promise<>();
+    private final Periodic loop;
     private volatile Health health = Health.OK;
     private volatile double backlog;
     private boolean wasLow;
-    private Tasks.@Nullable Task task;
 
     /// @param onLowDisk called when only the reserve is left
     EngineMonitor(Env env, StorageEngine engine, DiskReserve reserve, Runnable onLowDisk) {
         this.reserve = reserve;
         this.onLowDisk = onLowDisk;
         this.env = env;
+        loop = new Periodic(env, "region-monitor", Option.PLATFORM_THREAD);
         this.engine = engine;
         stalls = env.metrics().counter("quorate_region_write_stalls_total");
         env.metrics()
@@ -43,14 +43,11 @@ final class EngineMonitor {
 
     /// On its own thread, because the flush loop blocks during a stall.
     void start() {
-        task = env.tasks().startLoop("region-monitor", this::run);
+        loop.start(INTERVAL_NANOS, this::pollOrHalt);
     }
 
     void stop() {
-        stopped.complete(true);
-        if (task != null) {
-            task.join();
-        }
+        loop.stop();
     }
 
     /// See [StorageEngine#backlog].
@@ -67,12 +64,11 @@ final class EngineMonitor {
         };
     }
 
-    private void run() {
+    private void pollOrHalt() {
         try {
-            while (stopped.await(env, INTERVAL_NANOS) == null) {
-                poll();
-            }
+            poll();
         } catch (RuntimeException | Error failure) {
+            loop.requestStop();
             env.halt("the storage engine failed", failure);
         }
     }

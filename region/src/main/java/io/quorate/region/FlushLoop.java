@@ -1,13 +1,12 @@
 package io.quorate.region;
 
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Promise;
-import io.quorate.common.env.Tasks;
+import io.quorate.common.internal.Periodic;
+import io.quorate.common.internal.Periodic.Option;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.replica.ReplicaContext;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 
 /// Flushes the engine when much, or something old, is not durable yet, so that the Raft log before it
 /// may go. A store that nobody writes to flushes nothing, and has the time to tidy up.
@@ -26,14 +25,18 @@ final class FlushLoop implements ReplicaContext.Written {
     private final Runnable afterFlush;
     private final AtomicLong unflushedBytes = new AtomicLong();
     private final LongAdder flushes;
-    private final Promise<Boolean> stopped = new Promise<>();
+    private final Periodic loop;
     private volatile boolean wanted;
     private final AtomicLong looksSinceLockChange = new AtomicLong();
-    private Tasks.@Nullable Task task;
+
+    // Owned by the loop.
+    private long flushedAt;
+    private int quietLooks;
 
     /// @param afterFlush called after each flush, on the loop's thread
     FlushLoop(Env env, StorageEngine engine, RegionStoreOptions options, Runnable afterFlush) {
         this.env = env;
+        loop = new Periodic(env, "region-flush", Option.PLATFORM_THREAD);
         this.engine = engine;
         this.options = options;
         this.afterFlush = afterFlush;
@@ -58,38 +61,32 @@ final class FlushLoop implements ReplicaContext.Written {
 
     /// On a thread of its own: a flush takes long within RocksDB, and would keep a carrier of virtual threads.
     void start() {
-        task = env.tasks().startLoop("region-flush", this::run);
+        flushedAt = env.clock().nanos();
+        loop.start(LOOK_NANOS, this::look);
     }
 
     /// Ends the loop and waits for a flush under way.
     void stop() {
-        stopped.complete(true);
-        if (task != null) {
-            task.join();
-        }
+        loop.stop();
     }
 
-    private void run() {
-        long flushedAt = env.clock().nanos();
-        int quietLooks = 0;
-        while (stopped.await(env, LOOK_NANOS) == null) {
-            long bytes = unflushedBytes.get();
-            boolean old = env.clock().nanos() - flushedAt >= options.flushIntervalNanos();
-            boolean hasFlushed = false;
-            if (wanted || bytes >= options.flushBytes() || (bytes > 0 && old)) {
-                wanted = false;
-                if (env.tasks().attempt("region-flush", () -> flush(bytes))) {
-                    hasFlushed = true;
-                    flushedAt = env.clock().nanos();
-                } else {
-                    wanted = true;
-                }
+    private void look() {
+        long bytes = unflushedBytes.get();
+        boolean old = env.clock().nanos() - flushedAt >= options.flushIntervalNanos();
+        boolean hasFlushed = false;
+        if (wanted || bytes >= options.flushBytes() || (bytes > 0 && old)) {
+            wanted = false;
+            if (env.tasks().attempt("region-flush", () -> flush(bytes))) {
+                hasFlushed = true;
+                flushedAt = env.clock().nanos();
+            } else {
+                wanted = true;
             }
-            quietLooks = bytes == 0 ? quietLooks + 1 : 0;
-            boolean areLocksQuiet = looksSinceLockChange.incrementAndGet() > QUIET_LOOKS;
-            if (quietLooks == QUIET_LOOKS || (hasFlushed && areLocksQuiet)) {
-                env.tasks().attempt("region-compact", engine::tidy);
-            }
+        }
+        quietLooks = bytes == 0 ? quietLooks + 1 : 0;
+        boolean areLocksQuiet = looksSinceLockChange.incrementAndGet() > QUIET_LOOKS;
+        if (quietLooks == QUIET_LOOKS || (hasFlushed && areLocksQuiet)) {
+            env.tasks().attempt("region-compact", engine::tidy);
         }
     }
 

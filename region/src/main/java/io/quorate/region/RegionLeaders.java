@@ -5,6 +5,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.internal.Backoff;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
@@ -12,7 +13,6 @@ import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionStatus;
 import io.quorate.region.merge.ReshapeRequest;
-import io.quorate.region.route.Retries;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,19 +50,19 @@ record RegionLeaders(Env env, RegionClient client) {
                 || client.regionOf(start).replicas().size() >= nodes) {
             return;
         }
-        Retries retries = new Retries(env, SPLIT_NANOS);
+        Backoff backoff = RegionRouter.newBackoff(env, SPLIT_NANOS);
         do {
             RegionStatus status = locate(start);
             if (status.region().range().start().equals(start)
                     && ask(status.leader(), new ReshapeRequest.Scatter(status.region().id()))) {
                 return;
             }
-        } while (retries.pause());
+        } while (backoff.tryPause());
     }
 
     /// Splits a region at ascending keys, unless they no longer lie inside one.
     boolean split(List<ByteSlice> at) {
-        Retries retries = new Retries(env, SPLIT_NANOS);
+        Backoff backoff = RegionRouter.newBackoff(env, SPLIT_NANOS);
         do {
             RegionStatus status = locate(at.getFirst());
             KeyRange range = status.region().range();
@@ -72,7 +72,7 @@ record RegionLeaders(Env env, RegionClient client) {
             if (ask(status.leader(), new ReshapeRequest.Split(headerOf(status.region()), at))) {
                 return true;
             }
-        } while (retries.pause());
+        } while (backoff.tryPause());
         return false;
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.common.env.Priority;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Backoff;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.admission.WriteAdmission;
 import io.quorate.region.admission.WriteCost;
@@ -40,7 +41,6 @@ import io.quorate.region.route.LocalRegions;
 import io.quorate.region.route.RegionFinder;
 import io.quorate.region.route.RegionServices;
 import io.quorate.region.route.RegionSurvey;
-import io.quorate.region.route.Retries;
 import io.quorate.region.route.RouteCache;
 import io.quorate.region.split.PreSplitter;
 import java.util.ArrayList;
@@ -297,16 +297,21 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
     }
 
     private RegionLocation find(ByteSlice key) {
-        Retries retries = new Retries(env, FIND_NANOS);
+        Backoff backoff = newBackoff(env, FIND_NANOS);
         do {
-            RegionLocation found = finder.find(key, retries.leftNanos());
+            RegionLocation found = finder.find(key, backoff.leftNanos());
             if (found != null) {
                 return found;
             }
-        } while (retries.pause());
+        } while (backoff.tryPause());
         Cancellation.check();
         throw new QuorateException(
                 ErrorCode.CANNOT_CONNECT_NOW, "no node knows the region of a key");
+    }
+
+    /// The pauses between the attempts of one request.
+    static Backoff newBackoff(Env env, long timeoutNanos) {
+        return new Backoff(env, 2 * NANOS_PER_MILLI, 100 * NANOS_PER_MILLI, timeoutNanos);
     }
 
     private static QuorateException oversized() {
@@ -438,7 +443,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         private final ByteSlice key;
         private final Function<RegionHeader, RegionCall> request;
         private final BooleanSupplier isGivenUp;
-        private final Retries retries;
+        private final Backoff backoff;
 
         /// A try may have done what it asked, and nobody told.
         private boolean mayHaveRun;
@@ -459,7 +464,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
             this.key = key;
             this.isGivenUp = isGivenUp;
             this.request = request;
-            retries = new Retries(env, timeoutNanos);
+            backoff = newBackoff(env, timeoutNanos);
         }
 
         SendResult run() {
@@ -469,7 +474,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         /// Goes on after a first try that was part of a [Batch]. The timeout starts again: the task may have waited for a
         /// thread for as long as others waited for locks.
         SendResult resume(RegionLocation route, NodeId target, CallResult<RegionReply> result) {
-            retries.restart();
+            backoff.restartTimeout();
             return runFrom(judge(route, target, result));
         }
 
@@ -479,8 +484,8 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
                     case Next.End end -> {
                         return end.result();
                     }
-                    case Next.TryAtOnce _ when retries.leftNanos() > 0 -> {}
-                    case Next.TryLater _ when retries.pause() -> helpless.clear();
+                    case Next.TryAtOnce _ when backoff.leftNanos() > 0 -> {}
+                    case Next.TryLater _ when backoff.tryPause() -> helpless.clear();
                     case Next.TryAtOnce _, Next.TryLater _ -> {
                         return unanswered();
                     }
@@ -496,7 +501,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
             if (isGivenUp.getAsBoolean()) {
                 return new Next.End(unanswered());
             }
-            RegionLocation route = finder.find(key, retries.leftNanos());
+            RegionLocation route = finder.find(key, backoff.leftNanos());
             if (route == null) {
                 return new Next.TryLater();
             }
@@ -590,7 +595,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         private CallResult<RegionReply> call(NodeId target, RegionLocation route) {
             RegionCall call = callFor(route);
             RegionRequest toSend = call.request();
-            long tryNanos = Math.min(retries.leftNanos(), TRY_NANOS);
+            long tryNanos = Math.min(backoff.leftNanos(), TRY_NANOS);
             if (local != null && target.equals(env.node())) {
                 return new CallResult.Answered<>(local.execute(call, tryNanos));
             }
@@ -628,7 +633,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         /// some. What ends a transaction goes on being tried.
         private Next noRoom(NodeId target) {
             why = "the disk of " + target + ", or those of its followers, are full";
-            if (bringsData && !mayHaveRun && retries.spentNanos() > HAND_OVER_NANOS) {
+            if (bringsData && !mayHaveRun && backoff.spentNanos() > HAND_OVER_NANOS) {
                 throw new QuorateException(
                                 ErrorCode.DISK_FULL,
                                 "could not write: the disks of too many replicas are full")
@@ -668,7 +673,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
                 case RegionError.ServerBusy busy -> {
                     why = target + " is busy: " + busy.why();
                     if (busy.equals(WriteAdmission.THROTTLED)) {
-                        retries.restart();
+                        backoff.restartTimeout();
                     }
                     yield new Next.TryLater();
                 }

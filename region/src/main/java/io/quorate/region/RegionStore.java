@@ -7,6 +7,9 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Deadline;
+import io.quorate.common.internal.Periodic;
+import io.quorate.common.internal.Periodic.Option;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.MemberChange;
@@ -49,7 +52,6 @@ import io.quorate.region.maintenance.StoreMaintenance;
 import io.quorate.region.merge.Neighbour;
 import io.quorate.region.merge.ReshapeRequest;
 import io.quorate.region.mvcc.RecordTimes;
-import io.quorate.region.replica.Deadline;
 import io.quorate.region.replica.DeferredProposals;
 import io.quorate.region.replica.ProposalBatch;
 import io.quorate.region.replica.RegionReplica;
@@ -279,13 +281,10 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 () -> admission.round(management.nodes()));
         groups.healthModel().onUnresponsive(router::replaceLeaders);
         repeat("region-close", TimestampCloser.ROUND_NANOS, closer::round);
-        managers.add(
-                Periodic.startSyncing(
-                                env,
-                                "region-record-closed",
-                                ClosedRecorder.ROUND_NANOS,
-                                recorder::round)
-                        ::stop);
+        Periodic recording =
+                new Periodic(
+                        env, "region-record-closed", Option.CANCELLABLE, Option.PLATFORM_THREAD);
+        managers.add(recording.start(ClosedRecorder.ROUND_NANOS, recorder::round)::stop);
 
         Splitter splitter = new Splitter(env, groups, replicas, management, current);
         repeat("region-split", management.split().roundNanos(), splitter::round);
@@ -374,7 +373,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     }
 
     private void repeat(String name, long pauseNanos, Runnable round) {
-        managers.add(Periodic.start(env, name, pauseNanos, round)::stop);
+        managers.add(new Periodic(env, name, Option.CANCELLABLE).start(pauseNanos, round)::stop);
     }
 
     @Override

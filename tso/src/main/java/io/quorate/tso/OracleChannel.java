@@ -10,6 +10,7 @@ import io.quorate.common.env.Priority;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Backoff;
 import io.quorate.tso.oracle.LeaderTerm;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
@@ -53,8 +54,7 @@ final class OracleChannel {
 
     /// Never a NotLeader or TryAgain. Throws CANNOT_CONNECT_NOW after ten seconds without a leader, plus [Slack].
     TsoReply ask(TsoRequest request) {
-        long beganNanos = env.clock().nanos();
-        long backoffNanos = BACKOFF_FIRST_NANOS;
+        Backoff backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS, PATIENCE_NANOS);
         @Nullable NodeId hint = null;
         for (int attempt = 0; true; attempt++) {
             NodeId target = target(hint, attempt);
@@ -75,15 +75,14 @@ final class OracleChannel {
                 }
             }
             Cancellation.check();
-            if (env.clock().nanos() - beganNanos >= Slack.stretch(env, PATIENCE_NANOS)) {
+            if (backoff.hasTimedOut()) {
                 throw new QuorateException(
                                 ErrorCode.CANNOT_CONNECT_NOW,
                                 "the timestamp oracle cannot be reached from node " + env.node())
                         .withDetail("Last try: " + why + ".");
             }
             if (hint == null || attempt % 2 == 1) {
-                Cancellation.sleep(env, backoffNanos / 2 + jitter(backoffNanos / 2));
-                backoffNanos = Math.min(BACKOFF_MAX_NANOS, backoffNanos * 2);
+                backoff.pause();
             }
         }
     }
@@ -141,9 +140,5 @@ final class OracleChannel {
         }
         List<NodeId> candidates = nodes.get();
         return candidates.get(env.random().nextInt(candidates.size()));
-    }
-
-    private long jitter(long nanos) {
-        return (long) (env.random().nextDouble() * nanos);
     }
 }

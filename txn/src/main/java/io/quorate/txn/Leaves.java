@@ -3,8 +3,8 @@ package io.quorate.txn;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Slack;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Backoff;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply;
@@ -17,7 +17,6 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager.Outcome;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.collect.RunningTransactions;
 import io.quorate.txn.internal.LeafTransactions;
@@ -138,9 +137,8 @@ final class Leaves implements LeafTransactions {
     /// Rolls the transaction back unless it has committed, without waiting for its locks to expire. A missing primary is rolled back, which stops
     /// a late prewrite.
     private @Nullable ByteSlice awaitOutcome(Receipt receipt) {
-        long beganNanos = services.env().clock().nanos();
-
-        Backoff backoff = new Backoff(services.env(), BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
+        Backoff backoff =
+                new Backoff(services.env(), BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS, RESOLVE_NANOS);
         String why;
         do {
             try {
@@ -158,8 +156,7 @@ final class Leaves implements LeafTransactions {
                 why = unreachable.message();
             }
             backoff.pause();
-        } while (services.env().clock().nanos() - beganNanos
-                < Slack.stretch(services.env(), RESOLVE_NANOS));
+        } while (!backoff.hasTimedOut());
         throw new OutcomeToken(receipt.start(), receipt.key()).unknown(why);
     }
 

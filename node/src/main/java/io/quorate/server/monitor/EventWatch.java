@@ -2,9 +2,9 @@ package io.quorate.server.monitor;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Promise;
-import io.quorate.common.env.Tasks.Task;
 import io.quorate.common.event.Events;
+import io.quorate.common.internal.Periodic;
+import io.quorate.common.internal.Periodic.Option;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
@@ -30,8 +30,7 @@ final class EventWatch {
     private final BooleanSupplier leadsOracle;
     private final Runnable checkCertificate;
     private final EventFile file;
-    private final Promise<Boolean> closed = new Promise<>();
-    private final Task watcher;
+    private final Periodic watcher;
 
     // Owned by the watcher.
     private final Map<NodeId, NodeStatus> seen = new HashMap<>();
@@ -50,20 +49,14 @@ final class EventWatch {
         cluster.status().forEach(status -> seen.put(status.node().id(), status));
         version = cluster.map().version();
         Events.info(env, "node", name(env.node()) + " started, version " + Release.version());
-        watcher = env.tasks().startLoop("events", this::watch);
+        watcher =
+                new Periodic(env, "events", Option.PLATFORM_THREAD).start(ROUND_NANOS, this::round);
     }
 
     void close() {
-        closed.complete(true);
-        watcher.join();
-    }
-
-    private void watch() {
-        while (closed.await(env, ROUND_NANOS) == null) {
-            env.tasks().attempt("events", this::round);
-        }
+        watcher.stop();
         Events.info(env, "node", name(env.node()) + " stopped");
-        file.saveIfChanged();
+        env.tasks().attempt("events", file::saveIfChanged);
     }
 
     private void round() {

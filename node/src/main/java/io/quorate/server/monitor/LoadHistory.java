@@ -3,8 +3,7 @@ package io.quorate.server.monitor;
 import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Promise;
-import io.quorate.common.env.Tasks.Task;
+import io.quorate.common.internal.Periodic;
 import io.quorate.server.monitor.NodeLoad.Second;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -22,8 +21,8 @@ final class LoadHistory {
     private final Env env;
     private final long startNanos;
     private final long startSecond;
-    private final Promise<Boolean> closed = new Promise<>();
-    private final Task sampler;
+    private final Periodic sampler;
+    private Second sampledTotals; // owned by the sampler
 
     /// Newest first. Guarded by this object's monitor.
     private final Deque<Second> seconds = new ArrayDeque<>();
@@ -35,7 +34,8 @@ final class LoadHistory {
         startNanos = env.clock().nanos();
         startSecond = env.clock().wallMillis() / 1000;
         env.network().serve(NodeLoad.SERVICE, (_, count) -> own(count));
-        sampler = env.tasks().start("load-history", this::sample);
+        sampledTotals = totals();
+        sampler = new Periodic(env, "load-history").start(this::nanosToNextSample, this::sample);
     }
 
     /// When the newest sample ended, in seconds since 1970, counted from the wall clock at the start.
@@ -49,8 +49,7 @@ final class LoadHistory {
     }
 
     void close() {
-        closed.complete(true);
-        sampler.join();
+        sampler.stop();
     }
 
     private NodeLoad own(int count) {
@@ -64,15 +63,14 @@ final class LoadHistory {
     }
 
     /// After a pause of the process, the missed samples follow at once and are empty.
+    private long nanosToNextSample() {
+        return startNanos + (sampled.get() + 1) * SECOND_NANOS - env.clock().nanos();
+    }
+
     private void sample() {
-        Second before = totals();
-        while (closed.await(
-                        env, startNanos + (sampled.get() + 1) * SECOND_NANOS - env.clock().nanos())
-                == null) {
-            Second now = totals();
-            add(now.minus(before));
-            before = now;
-        }
+        Second now = totals();
+        add(now.minus(sampledTotals));
+        sampledTotals = now;
     }
 
     private synchronized void add(Second second) {

@@ -3,8 +3,8 @@ package io.quorate.raftstore.placement;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Promise;
-import io.quorate.common.env.Tasks;
+import io.quorate.common.internal.Periodic;
+import io.quorate.common.internal.Periodic.Option;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupFeed;
@@ -86,8 +86,7 @@ public final class PlacementLoop {
     private final Pins pins;
     private final LongAdder changes;
     private final LongAdder transfers;
-    private final Promise<Boolean> stopped = new Promise<>();
-    private final List<Tasks.Task> tasks;
+    private final List<Periodic> loops;
     private volatile Greeting.Stats stats = Greeting.Stats.EMPTY;
     private volatile boolean isStopping;
 
@@ -172,7 +171,7 @@ public final class PlacementLoop {
                             return true;
                         });
         Coordinator coordinator = new Coordinator(env, config, policy, regions, drained);
-        tasks =
+        loops =
                 List.of(
                         repeat("placement", () -> look(directory.map())),
                         repeat("replica-survey", survey::round),
@@ -180,8 +179,8 @@ public final class PlacementLoop {
     }
 
     public void stop() {
-        stopped.complete(true);
-        tasks.forEach(Tasks.Task::join);
+        loops.forEach(Periodic::requestStop);
+        loops.forEach(Periodic::stop);
     }
 
     /// The members of the cluster as this store sees them.
@@ -275,16 +274,9 @@ public final class PlacementLoop {
         heartbeats.announce();
     }
 
-    private Tasks.Task repeat(String name, Runnable round) {
-        return env.tasks()
-                .start(
-                        name,
-                        () -> {
-                            do {
-                                env.tasks().attempt(name, round);
-                            } while (stopped.await(env, config.lookMillis() * NANOS_PER_MILLI)
-                                    == null);
-                        });
+    private Periodic repeat(String name, Runnable round) {
+        return new Periodic(env, name, Option.STARTS_AT_ONCE)
+                .start(config.lookMillis() * NANOS_PER_MILLI, round);
     }
 
     /// The oracle's leader coordinates; for a fixed list of nodes, which may have no oracle, the first live one does.

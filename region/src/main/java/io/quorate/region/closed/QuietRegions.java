@@ -2,6 +2,7 @@ package io.quorate.region.closed;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
+import io.quorate.common.internal.Deadline;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.LeaderLease;
 import io.quorate.region.api.KeyRange;
@@ -12,7 +13,6 @@ import io.quorate.region.codec.CloseRequest;
 import io.quorate.region.codec.CloseRequest.Answer;
 import io.quorate.region.codec.CloseRequest.Cursor;
 import io.quorate.region.codec.CloseRequest.Reply;
-import io.quorate.region.replica.Deadline;
 import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.replica.ReplicaContext;
 import io.quorate.tso.api.Timestamp;

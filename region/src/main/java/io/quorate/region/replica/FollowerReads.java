@@ -3,6 +3,7 @@ package io.quorate.region.replica;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.internal.Deadline;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionHeader;

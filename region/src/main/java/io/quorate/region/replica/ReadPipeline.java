@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Slack;
+import io.quorate.common.internal.Deadline;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.region.api.CommitProtocol;

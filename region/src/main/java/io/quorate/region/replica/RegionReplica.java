@@ -8,6 +8,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Deadline;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.LeaderLease;
 import io.quorate.raftstore.api.MemberChange;

@@ -1,6 +1,7 @@
 package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.internal.Deadline;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply;

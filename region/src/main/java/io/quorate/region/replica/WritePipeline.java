@@ -10,6 +10,7 @@ import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Deadline;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.ProposeResult;

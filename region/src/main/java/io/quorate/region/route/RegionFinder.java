@@ -5,6 +5,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.internal.Deadline;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
@@ -139,7 +140,7 @@ public final class RegionFinder {
     /// @param skipped stores that are not worth asking
     private void search(
             ByteSlice key, long timeoutNanos, List<NodeId> skipped, BooleanSupplier isDone) {
-        Retries time = new Retries(env, timeoutNanos);
+        Deadline time = Deadline.in(env, timeoutNanos);
         KeyRange asked = new KeyRange(key, key.successor());
         if (local != null) {
             local.locate(asked).forEach(cache::learnIfNewer);
@@ -162,7 +163,7 @@ public final class RegionFinder {
             List<NodeId> asked,
             Service<KeyRange, List<RegionLocation>> service,
             KeyRange range,
-            Retries time,
+            Deadline time,
             BooleanSupplier isDone) {
         long nanos = Math.min(time.leftNanos(), CALL_NANOS);
         if (nanos > 0) {

@@ -2,11 +2,13 @@ package io.quorate.region.testing;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine;
 import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
@@ -20,7 +22,8 @@ public final class MemoryEngine implements StorageEngine {
     private final long incarnation;
 
     /// Guarded by `lock`; the maps in it never change.
-    private Map<Family, PersistentMap> contents = new EnumMap<>(Family.class);
+    private Map<Family, PersistentTreeMap<ByteSlice, ByteSlice>> contents =
+            new EnumMap<>(Family.class);
 
     private boolean closed;
     private volatile double backlog;
@@ -35,9 +38,10 @@ public final class MemoryEngine implements StorageEngine {
         lock.lock();
         try {
             Check.that(!closed, "nobody writes to a closed engine");
-            Map<Family, PersistentMap> changed = new EnumMap<>(contents);
+            Map<Family, PersistentTreeMap<ByteSlice, ByteSlice>> changed = new EnumMap<>(contents);
             for (EngineBatch.Write write : batch.writes()) {
-                PersistentMap before = Objects.requireNonNull(changed.get(write.family()));
+                PersistentTreeMap<ByteSlice, ByteSlice> before =
+                        Objects.requireNonNull(changed.get(write.family()));
                 ByteSlice value = write.value();
                 changed.put(
                         write.family(),
@@ -134,7 +138,7 @@ public final class MemoryEngine implements StorageEngine {
                         get(Family.LOCK, write.key()), persisted(Family.LOCK, write.key()));
     }
 
-    private Map<Family, PersistentMap> current() {
+    private Map<Family, PersistentTreeMap<ByteSlice, ByteSlice>> current() {
         lock.lock();
         try {
             return contents;
@@ -143,7 +147,8 @@ public final class MemoryEngine implements StorageEngine {
         }
     }
 
-    private record View(Map<Family, PersistentMap> contents) implements EngineSnapshot {
+    private record View(Map<Family, PersistentTreeMap<ByteSlice, ByteSlice>> contents)
+            implements EngineSnapshot {
         @Override
         public @Nullable ByteSlice get(Family family, ByteSlice key) {
             return Objects.requireNonNull(contents.get(family)).get(key);
@@ -171,16 +176,16 @@ public final class MemoryEngine implements StorageEngine {
 
         private final boolean isImpatient;
         private boolean gaveUp;
-        private final PersistentMap map;
+        private final PersistentTreeMap<ByteSlice, ByteSlice> map;
         private final ByteSlice lower;
         private final @Nullable ByteSlice upper;
-        private PersistentMap.@Nullable Entry at;
+        private Map.@Nullable Entry<ByteSlice, ByteSlice> at;
 
-        /// The entries after `at`, if the last move was [#next].
-        private PersistentMap.@Nullable Walk walk;
+        /// The entries after `at`, if the last move went forward.
+        private @Nullable Iterator<Map.Entry<ByteSlice, ByteSlice>> walk;
 
         MapCursor(
-                PersistentMap map,
+                PersistentTreeMap<ByteSlice, ByteSlice> map,
                 ByteSlice lower,
                 @Nullable ByteSlice upper,
                 boolean isImpatient) {
@@ -202,7 +207,7 @@ public final class MemoryEngine implements StorageEngine {
 
         @Override
         public void seek(ByteSlice key) {
-            stand(map.ceiling(key.compareTo(lower) < 0 ? lower : key));
+            advance(map.entriesFrom(key.compareTo(lower) < 0 ? lower : key, true));
         }
 
         @Override
@@ -210,56 +215,59 @@ public final class MemoryEngine implements StorageEngine {
             if (upper != null && key.compareTo(upper) >= 0) {
                 seekToLast();
             } else {
-                stand(map.floor(key, false));
+                stand(map.entryBefore(key, true));
             }
         }
 
         @Override
         public void seekToFirst() {
-            stand(map.ceiling(lower));
+            seek(lower);
         }
 
         @Override
         public void seekToLast() {
-            stand(upper == null ? map.last() : map.floor(upper, true));
+            stand(map.entryBefore(upper, false));
         }
 
         @Override
         public void next() {
-            PersistentMap.Walk onward = walk == null ? map.after(key()) : walk;
-            stand(onward.next());
-            walk = at == null ? null : onward;
+            advance(walk == null ? map.entriesFrom(key(), false) : walk);
         }
 
         @Override
         public void previous() {
-            stand(map.floor(key(), true));
+            stand(map.entryBefore(key(), false));
         }
 
         @Override
         public ByteSlice key() {
-            return entry().key();
+            return entry().getKey();
         }
 
         @Override
         public ByteSlice value() {
-            return entry().value();
+            return entry().getValue();
         }
 
         @Override
         public void close() {}
 
-        private PersistentMap.Entry entry() {
+        private Map.Entry<ByteSlice, ByteSlice> entry() {
             return Check.present(at, "a cursor is asked only where it stands");
         }
 
-        private void stand(PersistentMap.@Nullable Entry entry) {
+        private void advance(Iterator<Map.Entry<ByteSlice, ByteSlice>> onward) {
+            stand(onward.hasNext() ? onward.next() : null);
+            walk = at == null ? null : onward;
+        }
+
+        private void stand(Map.@Nullable Entry<ByteSlice, ByteSlice> entry) {
             boolean inside =
                     entry != null
-                            && entry.key().compareTo(lower) >= 0
-                            && (upper == null || entry.key().compareTo(upper) < 0);
+                            && entry.getKey().compareTo(lower) >= 0
+                            && (upper == null || entry.getKey().compareTo(upper) < 0);
             if (isImpatient) {
-                int hash = Objects.hash(lower, entry == null ? upper : entry.key());
+                int hash = Objects.hash(lower, entry == null ? upper : entry.getKey());
                 gaveUp = Math.floorMod(hash, MOVES_PER_GIVING_UP) == 0;
             }
             walk = null;

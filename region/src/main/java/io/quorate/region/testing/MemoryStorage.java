@@ -1,6 +1,7 @@
 package io.quorate.region.testing;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.StorageEngine.Family;
 import java.util.EnumMap;
@@ -13,12 +14,13 @@ import java.util.concurrent.locks.ReentrantLock;
 /// it, and only the newest of them can still flush.
 public final class MemoryStorage {
     private final ReentrantLock lock = new ReentrantLock();
-    private Map<Family, PersistentMap> durable = new EnumMap<>(Family.class);
+    private Map<Family, PersistentTreeMap<ByteSlice, ByteSlice>> durable =
+            new EnumMap<>(Family.class);
     private long incarnation;
 
     public MemoryStorage() {
         for (Family family : Family.values()) {
-            durable.put(family, PersistentMap.EMPTY);
+            durable.put(family, PersistentTreeMap.empty());
         }
     }
 
@@ -35,7 +37,7 @@ public final class MemoryStorage {
     }
 
     /// The contents to start from, and the number to flush by.
-    long open(Map<Family, PersistentMap> target) {
+    long open(Map<Family, PersistentTreeMap<ByteSlice, ByteSlice>> target) {
         lock.lock();
         try {
             target.putAll(durable);
@@ -45,7 +47,7 @@ public final class MemoryStorage {
         }
     }
 
-    void flush(long byIncarnation, Map<Family, PersistentMap> contents) {
+    void flush(long byIncarnation, Map<Family, PersistentTreeMap<ByteSlice, ByteSlice>> contents) {
         lock.lock();
         try {
             if (byIncarnation == incarnation) {
@@ -62,7 +64,7 @@ public final class MemoryStorage {
         try {
             if (byIncarnation == incarnation) {
                 for (EngineBatch.Write write : batch.writes()) {
-                    PersistentMap keys = durable(write.family());
+                    PersistentTreeMap<ByteSlice, ByteSlice> keys = durable(write.family());
                     ByteSlice value = write.value();
                     durable.put(
                             write.family(),
@@ -76,7 +78,7 @@ public final class MemoryStorage {
         }
     }
 
-    PersistentMap durable(Family family) {
+    PersistentTreeMap<ByteSlice, ByteSlice> durable(Family family) {
         lock.lock();
         try {
             return Objects.requireNonNull(durable.get(family));

@@ -1,11 +1,10 @@
 package io.quorate.server.console;
 
+import io.quorate.common.internal.LruMap;
 import io.quorate.sql.api.ScramVerifier;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /// The console's logins on one node, by their random tokens. They are kept in memory only.
@@ -19,14 +18,10 @@ final class Logins {
 
     private record Entry(Login login, long sinceNanos) {}
 
-    /// Least recently used first.
-    private final SequencedMap<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private final LruMap<String, Entry> entries = new LruMap<>(LOGINS_MAX);
 
     /// Returns its token.
     synchronized String add(Login login) {
-        if (entries.size() == LOGINS_MAX) {
-            entries.pollFirstEntry();
-        }
         byte[] secret = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(secret);
         String token = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);

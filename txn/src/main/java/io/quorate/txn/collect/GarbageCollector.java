@@ -3,9 +3,8 @@ package io.quorate.txn.collect;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Promise;
-import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Periodic;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
@@ -58,7 +57,7 @@ public final class GarbageCollector implements GarbageCollection {
     private final Supplier<List<NodeId>> nodes;
     private final GarbageConfig config;
     private final Graveyard graveyard;
-    private final Promise<Boolean> stopped = new Promise<>();
+    private final Periodic loop;
 
     /// Below these no lock is left, and none can come. Owned by the collector's thread.
     private final Watermarks lockFree = new Watermarks();
@@ -67,7 +66,6 @@ public final class GarbageCollector implements GarbageCollection {
     private final Map<NodeId, Long> silentSinceNanos = new TreeMap<>();
 
     private volatile Timestamp collected = Timestamp.ZERO;
-    private Tasks.@Nullable Task task;
 
     /// What the collector works with.
     public record Surroundings(
@@ -92,25 +90,17 @@ public final class GarbageCollector implements GarbageCollection {
         this.nodes = nodes;
         this.config = config;
         this.graveyard = graveyard;
+        loop = new Periodic(env, "collect-garbage");
         env.metrics().gauge("quorate_txn_collected_millis", () -> collected.millis());
     }
 
     public void start() {
-        task = env.tasks().start("collect-garbage", this::run);
+        loop.start(config.intervalNanos(), this::collectIfLeader);
     }
 
     @Override
     public void close() {
-        stopped.complete(true);
-        if (task != null) {
-            task.join();
-        }
-    }
-
-    private void run() {
-        while (stopped.await(env, config.intervalNanos()) == null) {
-            env.tasks().attempt("collect-garbage", this::collectIfLeader);
-        }
+        loop.stop();
     }
 
     private void collectIfLeader() {
@@ -139,7 +129,7 @@ public final class GarbageCollector implements GarbageCollection {
         if (!safePoint.isAfter(collected)) {
             return;
         }
-        RegionPasses passes = new RegionPasses(calls, stopped::isDone);
+        RegionPasses passes = new RegionPasses(calls, loop::isStopped);
         long garbage =
                 passes.visit(ALL, rest -> askAt(rest.start())).stream()
                         .filter(region -> isWorthIt(region, safePoint))

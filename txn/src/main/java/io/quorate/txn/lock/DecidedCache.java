@@ -1,8 +1,8 @@
 package io.quorate.txn.lock;
 
 import io.quorate.common.check.InvariantBroken;
+import io.quorate.common.internal.LruMap;
 import io.quorate.tso.api.Timestamp;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ final class DecidedCache {
     private static final int ENTRIES_MAX = 65_536;
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final Map<Timestamp, Decision> decisions = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Timestamp, Decision> decisions = new LruMap<>(ENTRIES_MAX);
 
     sealed interface Decision {
         record Committed(Timestamp commit) implements Decision {}
@@ -43,9 +43,6 @@ final class DecidedCache {
             if (before != null && !before.equals(decision)) {
                 throw new InvariantBroken("the fate of transaction " + start + " never changes")
                         .fatal();
-            }
-            if (decisions.size() > ENTRIES_MAX) {
-                decisions.remove(decisions.keySet().iterator().next());
             }
         } finally {
             lock.unlock();

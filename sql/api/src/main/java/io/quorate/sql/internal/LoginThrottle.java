@@ -3,6 +3,7 @@ package io.quorate.sql.internal;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.LruMap;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.HashSet;
@@ -27,8 +28,8 @@ public final class LoginThrottle {
 
     private final Env env;
 
-    /// Least recently used first. Guarded by this.
-    private final SequencedMap<Object, Source> sources = new LinkedHashMap<>(16, 0.75f, true);
+    /// Guarded by this.
+    private final LruMap<Object, Source> sources = new LruMap<>(ADDRESSES_MAX);
 
     private static final class Source {
         final Set<String> knownUsers = new HashSet<>();
@@ -117,9 +118,6 @@ public final class LoginThrottle {
 
     public synchronized void record(SocketAddress client, String user, boolean succeeded) {
         Source source = sources.computeIfAbsent(hostOf(client), _ -> new Source());
-        if (sources.size() > ADDRESSES_MAX) {
-            sources.pollFirstEntry();
-        }
         if (!succeeded) {
             source.failed(user, env.clock().nanos());
             return;

@@ -1,6 +1,8 @@
 package io.quorate.sql.access;
 
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.PersistentTreeMap;
+import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
@@ -13,8 +15,6 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
-import io.quorate.sql.catalog.map.PersistentTreeMap;
-import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
 import java.util.ArrayList;
 import java.util.List;

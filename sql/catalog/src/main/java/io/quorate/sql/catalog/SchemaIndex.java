@@ -2,7 +2,7 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.map.PersistentTreeMap;
+import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.sql.catalog.part.ArrayTypeNames;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;

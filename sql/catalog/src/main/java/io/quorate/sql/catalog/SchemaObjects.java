@@ -1,9 +1,9 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.internal.PersistentTreeMap;
+import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.copy.IdMap;
-import io.quorate.sql.catalog.map.PersistentTreeMap;
-import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Periodic;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
@@ -32,7 +33,7 @@ public final class Sequences {
     private final Env env;
     private final CounterStore store;
     private final Map<Long, Slot> slots = new ConcurrentSkipListMap<>();
-    private volatile boolean stopped;
+    private final Periodic releaser;
     private volatile boolean hasResigned;
 
     /// What this node knows of one sequence.
@@ -49,16 +50,17 @@ public final class Sequences {
 
     public Sequences(Env env, NodeTransactions transactions) {
         this.env = env;
+        releaser = new Periodic(env, "release-sequences");
         this.store = new CounterStore(transactions);
     }
 
     public void start() {
         env.network().serve(SequenceWire.SERVICE, this::serve);
-        env.tasks().start("release-sequences", this::releaseIdle);
+        releaser.start(IDLE_NANOS, this::releaseIdle);
     }
 
     public void stop() {
-        stopped = true;
+        releaser.requestStop();
     }
 
     /// Gives up the sequences owned here, so that their next owners neither wait for a lease nor skip values. Without a majority
@@ -73,7 +75,7 @@ public final class Sequences {
                         "release-all-sequences",
                         () -> {
                             for (long oid : List.copyOf(slots.keySet())) {
-                                if (!stopped) {
+                                if (!releaser.isStopped()) {
                                     evict(oid);
                                 }
                             }
@@ -274,15 +276,12 @@ public final class Sequences {
 
     /// An idle sequence then costs no memory, and loses no values if this node stops.
     private void releaseIdle() {
-        while (!stopped) {
-            slots.forEach((oid, slot) -> {
-                if (!stopped
-                        && env.clock().nanos() - slot.usedNanos > Slack.stretch(env, IDLE_NANOS)) {
-                    evict(oid);
-                }
-            });
-            env.tasks().sleepNanos(IDLE_NANOS);
-        }
+        slots.forEach((oid, slot) -> {
+            if (!releaser.isStopped()
+                    && env.clock().nanos() - slot.usedNanos > Slack.stretch(env, IDLE_NANOS)) {
+                evict(oid);
+            }
+        });
     }
 
     private void evict(long oid) {

@@ -2,6 +2,7 @@ package io.quorate.sql.session;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.LruMap;
 import io.quorate.region.internal.KnownRoutes;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.Client;
@@ -19,9 +20,7 @@ import io.quorate.txn.internal.LeafTransactions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +44,7 @@ public final class Delegates implements AutoCloseable {
     private final AtomicInteger running = new AtomicInteger();
 
     /// By their encoded [SessionKey], the least recently used first. Guarded by this, as the next.
-    private final SequencedMap<ByteSlice, Deque<Delegate>> idle =
-            new LinkedHashMap<>(16, 0.75f, true);
+    private final LruMap<ByteSlice, Deque<Delegate>> idle = LruMap.unbounded();
 
     private int idleCount;
 

@@ -1,9 +1,9 @@
 package io.quorate.sql.catalog.codec;
 
+import io.quorate.common.internal.PersistentTreeMap;
+import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.SchemaObjects;
-import io.quorate.sql.catalog.map.PersistentTreeMap;
-import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import java.util.function.ToIntFunction;
 
 /// Estimates what descriptors take on the heap, from their encoded length.

@@ -1,6 +1,7 @@
 package io.quorate.sql.catalog.store;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Catalog;
@@ -11,7 +12,6 @@ import io.quorate.sql.catalog.codec.DatabaseCodec;
 import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.sql.catalog.codec.ObjectFormat;
 import io.quorate.sql.catalog.codec.RoleCodec;
-import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.txn.api.Transaction;

@@ -4,6 +4,8 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Periodic;
+import io.quorate.common.internal.Periodic.Option;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
@@ -22,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// Runs the due work of one [JobSource] on this node.
 ///
 /// A piece runs under a cluster lock on its key, so another node takes over when this node's lock lease ends. A node that
-/// was paused or cut off stops a moment after that, so the lock avoids double work and is no fence: a [Checkpoint] is one.
+/// was paused or cut off stops a moment after that, so the lock avoids double work and is no fence: the work must fence its own writes.
 /// Nodes of 0.3.0 host these locks but take none.
 final class JobScheduler {
     private static final Logger log = LoggerFactory.getLogger(JobScheduler.class);
@@ -35,7 +37,7 @@ final class JobScheduler {
     private final JobSource source;
     private final JobStore store;
     private final Supplier<SessionLocks> locks;
-    private final Cancellation stopping = new Cancellation();
+    private final Periodic loop;
     private final ReentrantLock lock = new ReentrantLock();
 
     /// By key, in the order of their turns. Guarded by `lock`, as are the next two fields.
@@ -48,18 +50,19 @@ final class JobScheduler {
 
     JobScheduler(Env env, JobSource source, JobStore store, Supplier<SessionLocks> locks) {
         this.env = env;
+        loop = new Periodic(env, "job-scheduler", Option.STARTS_AT_ONCE, Option.CANCELLABLE);
         this.source = source;
         this.store = store;
         this.locks = locks;
     }
 
     void start() {
-        env.tasks().start("job-scheduler", () -> stopping.run(env, this::poll));
+        loop.start(() -> source.interval().toNanos(), this::poll);
     }
 
     /// Abandons the running work, and waits a few seconds for its end.
     void stop() {
-        stopping.cancel("the node is stopping");
+        loop.requestStop();
         List<Promise<Boolean>> ends;
         lock.lock();
         try {
@@ -72,20 +75,10 @@ final class JobScheduler {
     }
 
     private void poll() {
-        while (!stopping.isCancelled()) {
-            env.tasks()
-                    .attempt(
-                            "job-scheduler",
-                            () -> {
-                                try {
-                                    offer(source.due());
-                                } catch (QuorateException error) {
-                                    log.debug(
-                                            "due jobs are not known reason=\"{}\"",
-                                            error.message());
-                                }
-                            });
-            Cancellation.sleep(env, source.interval().toNanos());
+        try {
+            offer(source.due());
+        } catch (QuorateException error) {
+            log.debug("due jobs are not known reason=\"{}\"", error.message());
         }
     }
 
@@ -115,7 +108,7 @@ final class JobScheduler {
 
     private void dispatch() {
         Iterator<JobSource.Due> next = waiting.values().iterator();
-        while (next.hasNext() && running.size() < source.parallelism() && !stopping.isCancelled()) {
+        while (next.hasNext() && running.size() < source.parallelism() && !loop.isStopped()) {
             JobSource.Due piece = next.next();
             next.remove();
             Delay last = delays.remove(piece.key());
@@ -129,7 +122,7 @@ final class JobScheduler {
                             "job-lock",
                             () -> {
                                 try {
-                                    stopping.run(env, () -> attempt(piece, retryNanos));
+                                    loop.cancellation().run(env, () -> attempt(piece, retryNanos));
                                 } finally {
                                     end.complete(true);
                                 }
@@ -187,8 +180,7 @@ final class JobScheduler {
                 held.requireHeld();
             }
         } catch (QuorateException error) {
-            run.abandon(
-                    stopping.isCancelled() ? error.message() : "the node has lost the job's lock");
+            run.abandon(loop.isStopped() ? error.message() : "the node has lost the job's lock");
         }
         return run;
     }

@@ -8,6 +8,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Periodic;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.lock.model.LockSpace;
@@ -53,6 +54,7 @@ public final class LockClient {
     private final AtomicReference<Promise<Boolean>> round =
             new AtomicReference<>(Promise.completed(true));
 
+    private final Periodic leaseWatch;
     private volatile long answeredNanos;
     private volatile boolean stopped;
 
@@ -61,6 +63,7 @@ public final class LockClient {
         this.env = env;
         this.space = space;
         this.host = host;
+        this.leaseWatch = new Periodic(env, "lock-lease-watch");
         this.claims = new NodeClaims(space, env.clock());
         this.requests = env.metrics().counter("quorate_sql_lock_requests_total");
     }
@@ -69,13 +72,14 @@ public final class LockClient {
         env.tasks().start("lock-lease", this::keepLease);
         if (space == LockSpace.ADVISORY) {
             // Apart from the renewals, which may hang.
-            env.tasks().start("lock-lease-watch", this::watchLease);
+            leaseWatch.start(WATCH_NANOS, claims::expireAdvisoryLease);
         }
     }
 
     /// Gives the lease up if no session holds a lock, so that nobody waits for its end.
     public void stop() {
         stopped = true;
+        leaseWatch.requestStop();
         wake();
         // The last nodes of a cluster to stop have no host.
         Promise<Boolean> left = new Promise<>();
@@ -275,13 +279,6 @@ public final class LockClient {
         LockSync leaving = claims.leave();
         if (leaving != null) {
             var _ = host.apply(leaving);
-        }
-    }
-
-    private void watchLease() {
-        while (!stopped) {
-            claims.expireAdvisoryLease();
-            env.tasks().sleepNanos(WATCH_NANOS);
         }
     }
 

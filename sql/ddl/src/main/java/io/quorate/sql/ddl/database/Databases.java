@@ -1,9 +1,9 @@
 package io.quorate.sql.ddl.database;
 
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Backoff;
 import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.catalog.Catalog;
@@ -167,11 +167,9 @@ public final class Databases {
         List<Integer> others = othersIn(database);
         List<Integer> ended = force ? others : List.of();
         ended.forEach(sessions::end);
-        long began = env.clock().nanos();
-        for (long pollNanos = POLL_NANOS_MIN;
-                !others.isEmpty();
-                pollNanos = Math.min(2 * pollNanos, POLL_NANOS_MAX)) {
-            if (env.clock().nanos() - began > EXIT_WAIT_NANOS) {
+        Backoff backoff = new Backoff(env, POLL_NANOS_MIN, POLL_NANOS_MAX);
+        while (!others.isEmpty()) {
+            if (backoff.spentNanos() > EXIT_WAIT_NANOS) {
                 throw new QuorateException(
                                 ErrorCode.OBJECT_IN_USE,
                                 what
@@ -185,8 +183,7 @@ public final class Databases {
                                                 + others.size()
                                                 + " other sessions using the database.");
             }
-            Cancellation.sleep(env, pollNanos);
-            Cancellation.check();
+            backoff.pause();
             others =
                     othersIn(database).stream()
                             .filter(other -> !force || ended.contains(other))

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.publication;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Publication.Member;
@@ -9,7 +10,6 @@ import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.Replication.Identity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;

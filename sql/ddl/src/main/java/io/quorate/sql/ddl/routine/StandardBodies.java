@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.routine;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.sql.bind.BodyBinder;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -11,7 +12,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.dependency.Uses;
-import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;

@@ -1,5 +1,7 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.common.internal.PersistentTreeMap;
+import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogKind;
@@ -20,8 +22,6 @@ import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.dependency.Uses;
-import io.quorate.sql.catalog.map.PersistentTreeMap;
-import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.PartitionIndex;
 import io.quorate.sql.catalog.part.PolicyDescriptor;

@@ -9,6 +9,9 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Backoff;
+import io.quorate.common.internal.Periodic;
+import io.quorate.common.internal.Periodic.Option;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -71,7 +74,7 @@ public final class SchemaManager {
     /// Of a recent catalog; others are measured from it.
     private volatile CatalogSize size = CatalogSize.NONE;
 
-    private volatile boolean stopped;
+    private final Periodic renewal;
     private volatile Runnable catalogListener = () -> {};
 
     /// @param backgroundLocks opens the locks of a task that has no session
@@ -84,6 +87,7 @@ public final class SchemaManager {
             Supplier<SessionLocks> backgroundLocks) {
         this.backgroundLocks = backgroundLocks;
         this.env = env;
+        renewal = new Periodic(env, "schema-lease", Option.STARTS_AT_ONCE);
         this.transactions = transactions;
         this.oracle = oracle;
         this.meta = meta;
@@ -95,15 +99,15 @@ public final class SchemaManager {
     public void start() {
         env.network().serve(CHANGED, (_, version) -> learn(version));
         env.network().serve(CHANGED_DELEGATING, (_, version) -> learnDelegating(version));
-        env.tasks().start("schema-lease", this::keepLease);
+        renewal.start(RENEW_NANOS, this::renewOrReload);
     }
 
     public void stop() {
-        stopped = true;
+        renewal.requestStop();
     }
 
     public boolean isStopped() {
-        return stopped;
+        return renewal.isStopped();
     }
 
     /// The newest catalog this node knows; loads it if it never did.
@@ -209,8 +213,7 @@ public final class SchemaManager {
     }
 
     private void awaitLeasesBelow(long version, long timeoutNanos) {
-        long began = env.clock().nanos();
-        long pollNanos = POLL_NANOS_MIN;
+        Backoff backoff = new Backoff(env, POLL_NANOS_MIN, POLL_NANOS_MAX);
         List<OldLease> old = meta.raiseMinimumSchemaVersion(version);
         while (!old.isEmpty()) {
             Timestamp now = oracle.next();
@@ -218,7 +221,7 @@ public final class SchemaManager {
                 env.tasks().sleepNanos(ClusterMeta.LEASE_GRACE_NANOS);
                 return;
             }
-            if (env.clock().nanos() - began > timeoutNanos) {
+            if (backoff.spentNanos() > timeoutNanos) {
                 List<String> nodes =
                         old.stream()
                                 .map(lease -> String.valueOf(lease.node().value()))
@@ -233,9 +236,7 @@ public final class SchemaManager {
                                         + ".")
                         .withHint("The lease of a node that does not answer ends within seconds.");
             }
-            Cancellation.sleep(env, pollNanos);
-            pollNanos = Math.min(2 * pollNanos, POLL_NANOS_MAX);
-            Cancellation.check();
+            backoff.pause();
             old = meta.raiseMinimumSchemaVersion(version);
         }
     }
@@ -249,7 +250,7 @@ public final class SchemaManager {
 
     /// The change is committed, so an unreachable oracle delays the answer and does not fail it.
     private void awaitPublished(Catalog committed) {
-        while (!stopped) {
+        while (!isStopped()) {
             try {
                 spread(committed);
                 awaitEveryoneAt(committed.version(), Long.MAX_VALUE);
@@ -414,13 +415,6 @@ public final class SchemaManager {
     }
 
     /// Also polls the catalog: a node may die between committing a change and announcing it.
-    private void keepLease() {
-        while (!stopped) {
-            env.tasks().attempt("schema-lease", this::renewOrReload);
-            env.tasks().sleepNanos(RENEW_NANOS);
-        }
-    }
-
     private void renewOrReload() {
         try {
             boolean isRenewed = leases.renew(catalog().version());

@@ -8,6 +8,8 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Periodic;
+import io.quorate.common.internal.Periodic.Option;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.statistics.UsageCounter;
@@ -54,7 +56,8 @@ public final class ClusterUsage {
     private final BooleanSupplier isLockHost;
     private final NodeUsage counters = new NodeUsage();
     private final UsageStore store;
-    private final Cancellation stopping = new Cancellation();
+    private final Periodic loop;
+    private long tick; // owned by the loop
 
     /// Taken from the counters, and not known to be saved. Owned by the running save.
     private final Deque<UsageStore.Batch> unsaved = new ArrayDeque<>();
@@ -83,17 +86,18 @@ public final class ClusterUsage {
         this.nodes = nodes;
         this.isLockHost = isLockHost;
         env = schemas.env();
+        loop = new Periodic(env, "usage", Option.STARTS_AT_ONCE, Option.CANCELLABLE);
         store = new UsageStore(env.node(), transactions);
     }
 
     public void start() {
         env.network().serve(SERVICE, (_, request) -> handle(request));
-        env.tasks().start("usage", () -> stopping.run(env, this::keepSaving));
+        loop.start(TICK_NANOS, this::saveIfDue);
     }
 
     public void stop() {
         save().await(env, STOP_NANOS);
-        stopping.cancel("the node is stopping");
+        loop.requestStop();
     }
 
     public void countDeadlock(long database) {
@@ -181,16 +185,14 @@ public final class ClusterUsage {
         return new Reply(List.of(), isSaved);
     }
 
-    private void keepSaving() {
-        for (long tick = 1; !stopping.isCancelled(); tick++) {
-            if (tick % TICKS_PER_SAVE == 0
-                    || (isActive() && (hasFailed() || counters.hasUnsavedFirstUse()))) {
-                save().awaitUnlessCancelled();
-            }
-            if (tick % TICKS_PER_SWEEP == 0 && isActive() && isLockHost.getAsBoolean()) {
-                attempt(() -> store.removeDropped(schemas::reload));
-            }
-            Cancellation.sleep(env, TICK_NANOS);
+    private void saveIfDue() {
+        tick++;
+        if (tick % TICKS_PER_SAVE == 0
+                || (isActive() && (hasFailed() || counters.hasUnsavedFirstUse()))) {
+            save().awaitUnlessCancelled();
+        }
+        if (tick % TICKS_PER_SWEEP == 0 && isActive() && isLockHost.getAsBoolean()) {
+            attempt(() -> store.removeDropped(schemas::reload));
         }
     }
 
@@ -218,7 +220,8 @@ public final class ClusterUsage {
                             synchronized (this) {
                                 hasLastSaveBegun = true;
                             }
-                            stopping.run(env, () -> attempt(() -> result.complete(saveNow())));
+                            loop.cancellation()
+                                    .run(env, () -> attempt(() -> result.complete(saveNow())));
                             result.complete(false);
                         });
         return result;

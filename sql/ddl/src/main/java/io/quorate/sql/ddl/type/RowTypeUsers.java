@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.type;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -11,7 +12,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.dependency.Uses;
-import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.reference.Reference;

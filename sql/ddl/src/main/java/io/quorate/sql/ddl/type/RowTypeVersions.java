@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.type;
 
+import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.InformationDomains;
@@ -8,7 +9,6 @@ import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.reference.Reference;
 import java.util.List;

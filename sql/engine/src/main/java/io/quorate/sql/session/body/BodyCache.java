@@ -1,8 +1,8 @@
 package io.quorate.sql.session.body;
 
+import io.quorate.common.internal.LruMap;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.MemoryAccount.Reservation;
-import java.util.LinkedHashMap;
 import java.util.function.Supplier;
 
 /// The parsed bodies that a session keeps, with the plans of their statements.
@@ -15,8 +15,7 @@ final class BodyCache {
 
     private final Reservation memory;
 
-    /// The least recently used first.
-    private final LinkedHashMap<Object, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private final LruMap<Object, Entry> entries = LruMap.unbounded();
 
     private record Entry(Object value, long bytes) {}
 

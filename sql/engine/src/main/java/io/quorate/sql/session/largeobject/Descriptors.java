@@ -2,8 +2,8 @@ package io.quorate.sql.session.largeobject;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.common.memory.MemoryAccount.Reservation;
-import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.session.transaction.TransactionListener;
 import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.txn.api.Transaction;

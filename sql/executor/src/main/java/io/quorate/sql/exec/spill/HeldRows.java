@@ -1,11 +1,10 @@
 package io.quorate.sql.exec.spill;
 
+import io.quorate.common.internal.LruMap;
 import io.quorate.sql.type.value.HeapSize;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +27,7 @@ public final class HeldRows implements Iterable<@Nullable Object[]>, AutoCloseab
     private long rowBytes;
     private int countedBlocks;
 
-    /// The last ones used, the latest at the end.
-    private final Map<Integer, List<@Nullable Object[]>> blocks = new LinkedHashMap<>();
+    private final LruMap<Integer, List<@Nullable Object[]>> blocks = LruMap.unbounded();
 
     /// @param account for these rows alone
     HeldRows(Account account) {
@@ -87,7 +85,7 @@ public final class HeldRows implements Iterable<@Nullable Object[]>, AutoCloseab
             return rows.get((int) index);
         }
         int number = source.blockOf(index);
-        List<@Nullable Object[]> block = blocks.remove(number);
+        List<@Nullable Object[]> block = blocks.get(number);
         if (block == null) {
             if (source.isWide(number)) {
                 // Of the wide blocks, only the one that was used last stays beside it.
@@ -97,14 +95,14 @@ public final class HeldRows implements Iterable<@Nullable Object[]>, AutoCloseab
                 }
             }
             if (blocks.size() == BLOCKS_KEPT) {
-                blocks.remove(blocks.keySet().iterator().next());
+                blocks.pollFirstEntry();
             } else if (blocks.size() == countedBlocks) {
                 account.take(OBJECTS_PER_BYTES * account.workspace().blockBytes());
                 countedBlocks++;
             }
             block = source.rowsOf(number);
+            blocks.put(number, block);
         }
-        blocks.put(number, block);
         return block.get((int) (index - source.firstRowOf(number)));
     }
 

@@ -1,4 +1,4 @@
-package io.quorate.region.replica;
+package io.quorate.common.internal;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;

@@ -1,4 +1,4 @@
-package io.quorate.sql.catalog.map;
+package io.quorate.common.internal;
 
 import java.util.AbstractMap;
 import java.util.AbstractSet;
@@ -47,8 +47,11 @@ public final class PersistentTreeMap<K extends Comparable<K>, V> extends Abstrac
             this.size = 1 + sizeOf(left) + sizeOf(right);
         }
 
+        /// This entry with other subtrees; this very node if they are the same.
         Node<K, V> over(@Nullable Node<K, V> newLeft, @Nullable Node<K, V> newRight) {
-            return new Node<>(key, value, newLeft, newRight);
+            return newLeft == left && newRight == right
+                    ? this
+                    : new Node<>(key, value, newLeft, newRight);
         }
     }
 
@@ -88,33 +91,62 @@ public final class PersistentTreeMap<K extends Comparable<K>, V> extends Abstrac
     /// The keys from `first` on, for as long as they pass the test.
     public List<K> keysFrom(K first, Predicate<K> isInRange) {
         List<K> keys = new ArrayList<>();
-        collect(root, first, isInRange, keys);
+        for (Iterator<Entry<K, V>> entries = entriesFrom(first, true); entries.hasNext(); ) {
+            K key = entries.next().getKey();
+            if (!isInRange.test(key)) {
+                break;
+            }
+            keys.add(key);
+        }
         return keys;
     }
 
-    /// False once a key has failed the test.
-    private boolean collect(
-            @Nullable Node<K, V> node, K first, Predicate<K> isInRange, List<K> keys) {
-        if (node == null) {
-            return true;
-        }
-        if (node.key.compareTo(first) >= 0) {
-            if (!collect(node.left, first, isInRange, keys) || !isInRange.test(node.key)) {
-                return false;
+    /// The entries after a key, in order. Its steps compare no keys.
+    ///
+    /// @param isInclusive whether the key's own entry counts
+    public Iterator<Entry<K, V>> entriesFrom(K key, boolean isInclusive) {
+        Cursor<K, V> cursor = new Cursor<>(root);
+        while (cursor.subtree != null) {
+            int order = key.compareTo(cursor.subtree.key);
+            if (order < 0 || (order == 0 && isInclusive)) {
+                cursor.descend();
+            } else {
+                cursor.subtree = cursor.subtree.right;
             }
-            keys.add(node.key);
         }
-        return collect(node.right, first, isInRange, keys);
+        return new Entries<>(cursor);
+    }
+
+    /// The last entry before a key; the last of all if the key is null.
+    ///
+    /// @param isInclusive whether the key's own entry counts
+    public @Nullable Entry<K, V> entryBefore(@Nullable K key, boolean isInclusive) {
+        Node<K, V> found = null;
+        Node<K, V> node = root;
+        while (node != null) {
+            int order = key == null ? 1 : key.compareTo(node.key);
+            if (order > 0 || (order == 0 && isInclusive)) {
+                found = node;
+                node = node.right;
+            } else {
+                node = node.left;
+            }
+        }
+        return found == null ? null : Map.entry(found.key, found.value);
     }
 
     /// This map itself if it has that very value already.
     public PersistentTreeMap<K, V> with(K key, V value) {
-        return get(key) == value ? this : new PersistentTreeMap<>(insert(root, key, value));
+        return withRoot(insert(root, key, value));
     }
 
     /// This map itself if it lacks the key.
     public PersistentTreeMap<K, V> without(K key) {
-        return containsKey(key) ? new PersistentTreeMap<>(delete(root, key)) : this;
+        return withRoot(delete(root, key));
+    }
+
+    private PersistentTreeMap<K, V> withRoot(@Nullable Node<K, V> newRoot) {
+        return newRoot == root ? this : new PersistentTreeMap<>(newRoot);
     }
 
     /// The entries of both; those of `others` win. Costs as much as the smaller map is large.
@@ -240,7 +272,7 @@ public final class PersistentTreeMap<K extends Comparable<K>, V> extends Abstrac
         }
         int order = key.compareTo(node.key);
         if (order == 0) {
-            return new Node<>(key, value, node.left, node.right);
+            return value == node.value ? node : new Node<>(key, value, node.left, node.right);
         }
         return order < 0
                 ? balanced(node, insert(node.left, key, value), node.right)

@@ -1,8 +1,8 @@
-package io.quorate.sql.catalog.map;
+package io.quorate.common.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
+import io.quorate.common.internal.PersistentTreeMap.Change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -33,6 +33,18 @@ final class PersistentTreeMapTest {
             assertThat(List.copyOf(map.entrySet())).isEqualTo(List.copyOf(model.entrySet()));
             assertThat(map.keysFrom(key, each -> each < key + 9))
                     .isEqualTo(List.copyOf(model.subMap(key, key + 9).keySet()));
+            int probe = random.nextInt(120);
+            assertThat(map.entryBefore(probe, true)).isEqualTo(model.floorEntry(probe));
+            assertThat(map.entryBefore(probe, false)).isEqualTo(model.lowerEntry(probe));
+            assertThat(map.entryBefore(null, false)).isEqualTo(model.lastEntry());
+            assertThat(map.entriesFrom(probe, false))
+                    .toIterable()
+                    .containsExactlyElementsOf(model.tailMap(probe, false).entrySet());
+            assertThat(
+                            model.containsKey(probe)
+                                    ? map.with(probe, model.get(probe))
+                                    : map.without(probe))
+                    .isSameAs(map);
             Version other =
                     versions.get(Math.max(0, step - random.nextInt(1 << random.nextInt(10))));
             assertThat(map.changesSince(other.map())).isEqualTo(changes(other.model(), model));
