@@ -1,11 +1,9 @@
 package io.quorate.sql.internal.job;
 
-import io.quorate.common.codec.Codec;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,14 +12,12 @@ public final class Job {
     private static final int ERROR_LENGTH_MAX = 1_000;
 
     private final Env env;
-    private final JobStore store;
     private final long id;
     private final JobSpec spec;
     private final TaskQueue tasks;
     private final JobResources resources;
     private final long startMillis;
     private final Cancellation cancellation = new Cancellation();
-    private final List<Checkpoint<?>> checkpoints = new ArrayList<>();
     private volatile Progress progress = new Progress("starting", 0, 0);
     private volatile @Nullable Baseline baseline;
     private volatile boolean isCancelledByUser;
@@ -34,9 +30,8 @@ public final class Job {
     /// @param total an estimate in the same unit; 0 if unknown
     public record Progress(String phase, long done, long total) {}
 
-    Job(Env env, JobStore store, long id, JobSpec spec, TaskQueue tasks, JobResources resources) {
+    Job(Env env, long id, JobSpec spec, TaskQueue tasks, JobResources resources) {
         this.env = env;
-        this.store = store;
         startMillis = env.clock().wallMillis();
         this.id = id;
         this.spec = spec;
@@ -73,15 +68,6 @@ public final class Job {
         return progress;
     }
 
-    /// Opens a checkpoint. It is deleted when the job ends, unless a failure of nodes or resources has ended it.
-    ///
-    /// @param key the same for each coordinator of this work
-    public <V> Checkpoint<V> checkpoint(String key, Codec<V> codec) {
-        Checkpoint<V> checkpoint = new Checkpoint<>(env, store, this, key, codec);
-        checkpoints.add(checkpoint);
-        return checkpoint;
-    }
-
     /// Whether CANCEL JOB has named it.
     public boolean isCancelledByUser() {
         return isCancelledByUser;
@@ -104,10 +90,6 @@ public final class Job {
 
     Cancellation cancellation() {
         return cancellation;
-    }
-
-    List<Checkpoint<?>> checkpoints() {
-        return checkpoints;
     }
 
     JobStatus status() {

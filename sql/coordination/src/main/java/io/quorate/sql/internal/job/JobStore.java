@@ -24,11 +24,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The stored state of jobs: checkpoints under `jc`, and pauses after a cancel under `jp`. It stores nothing before
+/// Stores for how long scheduled work pauses after CANCEL JOB, under `jp`. It stores nothing before
 /// [ClusterFeature#JOBS]. Each row expires, so that work which is never due again leaves nothing behind.
 final class JobStore {
     private static final KeyRange ROWS = KeyRange.prefix(ByteSlice.utf8("j"));
-    private static final Duration CHECKPOINT_LIFETIME = Duration.ofDays(7);
     private static final int ATTEMPTS_MAX = 5;
     private static final Codec<Row> CODEC = Codecs.versioned(1, Row.class);
     private static final TransactionOptions OPTIONS =
@@ -38,7 +37,8 @@ final class JobStore {
     private final NodeTransactions transactions;
 
     /// @param expiryMillis by the oracle's time
-    /// @param owner the id of the job that may change it
+    /// @param owner always 0
+    /// @param content always empty
     record Row(long expiryMillis, @Fixed long owner, ByteSlice content) {}
 
     JobStore(Env env, NodeTransactions transactions) {
@@ -67,45 +67,14 @@ final class JobStore {
         if (isActive()) {
             run(transaction -> {
                 deleteExpired(transaction);
-                write(transaction, pauseKey(key), duration, 0, ByteSlice.EMPTY);
+                Row row =
+                        new Row(
+                                transaction.start().millis() + duration.toMillis(),
+                                0,
+                                ByteSlice.EMPTY);
+                transaction.put(pauseKey(key), Codecs.encode(CODEC, row));
             });
         }
-    }
-
-    /// Makes a job the owner of a checkpoint, and returns its content, which is empty for a new one.
-    ByteSlice claim(String key, long job) {
-        return call(transaction -> {
-            Row row = read(transaction, checkpointKey(key));
-            ByteSlice content = row == null ? ByteSlice.EMPTY : row.content();
-            deleteExpired(transaction);
-            write(transaction, checkpointKey(key), CHECKPOINT_LIFETIME, job, content);
-            return content;
-        });
-    }
-
-    /// False if the job does not own the checkpoint.
-    boolean save(String key, long job, ByteSlice content) {
-        return call(transaction -> {
-            boolean isOwner = isOwner(transaction, key, job);
-            if (isOwner) {
-                write(transaction, checkpointKey(key), CHECKPOINT_LIFETIME, job, content);
-            }
-            return isOwner;
-        });
-    }
-
-    /// Deletes a checkpoint if the job owns it.
-    void delete(String key, long job) {
-        run(transaction -> {
-            if (isOwner(transaction, key, job)) {
-                transaction.delete(checkpointKey(key));
-            }
-        });
-    }
-
-    private static boolean isOwner(Transaction transaction, String key, long job) {
-        Row row = read(transaction, checkpointKey(key));
-        return row != null && row.owner() == job;
     }
 
     private static void deleteExpired(Transaction transaction) {
@@ -124,26 +93,6 @@ final class JobStore {
     private static @Nullable Row read(Transaction transaction, ByteSlice key) {
         ByteSlice value = transaction.get(key);
         return value == null ? null : Codecs.decode(CODEC, value);
-    }
-
-    private static void write(
-            Transaction transaction,
-            ByteSlice key,
-            Duration lifetime,
-            long owner,
-            ByteSlice content) {
-        transaction.put(
-                key,
-                Codecs.encode(
-                        CODEC,
-                        new Row(
-                                transaction.start().millis() + lifetime.toMillis(),
-                                owner,
-                                content)));
-    }
-
-    private static ByteSlice checkpointKey(String key) {
-        return ByteSlice.utf8("jc" + key);
     }
 
     private static ByteSlice pauseKey(String key) {

@@ -1,7 +1,6 @@
 package io.quorate.sql.internal.job;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
@@ -15,15 +14,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A node's part in the jobs of the cluster: it coordinates some, and runs tasks of any.
 public final class Jobs {
-    private static final Logger log = LoggerFactory.getLogger(Jobs.class);
-
-    /// The SQLSTATEs after which a job may be resumed begin with these: connections, conflicts, resources, shutdowns, I/O.
-    private static final List<String> RESUMABLE = List.of("08", "40", "53", "57P", "58");
 
     private final Env env;
     private final RegionClient regions;
@@ -111,14 +104,7 @@ public final class Jobs {
     Running begin(JobSpec spec) {
         long id = env.random().nextLong() >>> 11;
         HostedJob hosted = host.open(id, env.node());
-        Job job =
-                new Job(
-                        env,
-                        store,
-                        id,
-                        spec,
-                        new TaskQueue(env, host, regions, id),
-                        hosted.resources());
+        Job job = new Job(env, id, spec, new TaskQueue(env, host, regions, id), hosted.resources());
         registry.add(job);
         DueRun.adopt(job);
         return new Running(job, hosted);
@@ -128,9 +114,6 @@ public final class Jobs {
         Job job = running.job();
         try {
             endTasks(job, running.hosted());
-            if (!job.checkpoints().isEmpty() && !isResumable(job, failure)) {
-                Cancellation.seeThrough(env, "job-cleanup", () -> deleteCheckpoints(job));
-            }
         } finally {
             registry.end(job.endStatus(failure));
         }
@@ -156,23 +139,6 @@ public final class Jobs {
         }
         hosted.end();
         hosted.released().await();
-    }
-
-    private static boolean isResumable(Job job, @Nullable Throwable failure) {
-        return job.isAbandoned()
-                || (failure instanceof QuorateException error
-                        && RESUMABLE.stream().anyMatch(error.sqlState()::startsWith));
-    }
-
-    private static void deleteCheckpoints(Job job) {
-        try {
-            job.checkpoints().forEach(Checkpoint::delete);
-        } catch (QuorateException error) {
-            log.info(
-                    "checkpoint is left to expire job={} reason=\"{}\"",
-                    JobStatus.numberOf(job.id()),
-                    error.message());
-        }
     }
 
     /// The resources of a job on this node, for a service that gives them to the tasks of other nodes; null if it has none.

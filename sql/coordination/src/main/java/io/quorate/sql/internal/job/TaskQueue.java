@@ -131,7 +131,7 @@ public final class TaskQueue {
         enqueueRange(type, range, input, callback, false);
     }
 
-    /// The rest of a started region goes first, which keeps the finished ranges of a [Checkpoint] few.
+    /// The rest of a started region goes first, so that few regions are unfinished at a time.
     private <I, O> void enqueueRange(
             TaskType<I, O> type,
             KeyRange range,

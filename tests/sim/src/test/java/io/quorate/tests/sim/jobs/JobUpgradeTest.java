@@ -2,7 +2,6 @@ package io.quorate.tests.sim.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.NodeId;
 import io.quorate.sql.internal.job.LayoutConversionJob;
@@ -21,19 +20,11 @@ final class JobUpgradeTest {
     }
 
     @Test
-    void jobsSendAndStoreNothingNew() {
+    void jobsSendNothingNew() {
         assertThat(cluster.run(2, JobCluster.sleeping(6, 1))).isEqualTo("6");
         assertThat(cluster.started).containsOnly(2);
         assertThat(cluster.scenario.connect(1).query("SHOW JOBS")).isEmpty();
         assertThat(cluster.scenario.connect(2).query("SHOW JOBS")).contains("succeeded");
-        assertThat(
-                        cluster.run(
-                                2,
-                                job -> {
-                                    job.checkpoint("key", Codecs.of(Integer.class)).save(1);
-                                    return job.checkpoint("key", Codecs.of(Integer.class)).value();
-                                }))
-                .isEqualTo("null");
     }
 
     @Test

@@ -1,2 +1,2 @@
-/// Jobs in a simulated cluster: tasks, scheduling, checkpoints, their statements, and ANALYZE.
+/// Jobs in a simulated cluster: tasks, scheduling, their statements, and ANALYZE.
 package io.quorate.tests.sim.jobs;
