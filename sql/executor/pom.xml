@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-raftstore</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tso</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-txn</artifactId></dependency>

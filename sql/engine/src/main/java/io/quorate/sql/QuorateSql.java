@@ -294,14 +294,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
         logins = new Logins(env, schemas);
         stages =
                 new ClusterStages(
-                        env,
-                        transactions,
-                        regions,
-                        meta::nodes,
-                        functions,
-                        memory,
-                        files,
-                        processors);
+                        env, transactions, regions, meta, functions, memory, files, processors);
 
         DdlExecutor ddl = new DdlExecutor(schemas, meta, regions);
         Sequences sequences = new Sequences(env, transactions);

@@ -99,11 +99,11 @@ public final class Jobs {
         return new LoadJob(this, regions, spec, newKeys, rowsTotal);
     }
 
-    record Running(Job job, HostedJob hosted) {}
+    record Running(Job job, TaskGroup<Long, TaskReply> hosted) {}
 
     Running begin(JobSpec spec) {
         long id = env.random().nextLong() >>> 11;
-        HostedJob hosted = host.open(id, env.node());
+        TaskGroup<Long, TaskReply> hosted = host.open(id, env.node());
         Job job = new Job(env, id, spec, new TaskQueue(env, host, regions, id), hosted.resources());
         registry.add(job);
         DueRun.adopt(job);
@@ -130,7 +130,7 @@ public final class Jobs {
         }
     }
 
-    private void endTasks(Job job, HostedJob hosted) {
+    private void endTasks(Job job, TaskGroup<Long, TaskReply> hosted) {
         job.cancellation().cancel("the job has ended");
         for (NodeId node : job.tasks().nodes()) {
             if (!node.equals(env.node())) {
@@ -143,7 +143,7 @@ public final class Jobs {
 
     /// The resources of a job on this node, for a service that gives them to the tasks of other nodes; null if it has none.
     public @Nullable JobResources resourcesOf(long job) {
-        HostedJob hosted = host.find(job);
+        TaskGroup<Long, TaskReply> hosted = host.find(job);
         return hosted == null ? null : hosted.resources();
     }
 }

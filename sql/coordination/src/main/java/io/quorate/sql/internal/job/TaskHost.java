@@ -23,7 +23,7 @@ final class TaskHost {
     private final int width;
     private final Map<String, TaskType.Handler<ByteSlice, ByteSlice>> handlers =
             new ConcurrentHashMap<>();
-    private final Map<Long, HostedJob> jobs = new ConcurrentSkipListMap<>();
+    private final Map<Long, TaskGroup<Long, TaskReply>> jobs = new ConcurrentSkipListMap<>();
 
     private volatile boolean isStopped;
 
@@ -38,7 +38,7 @@ final class TaskHost {
 
     void stop() {
         isStopped = true;
-        jobs.values().forEach(HostedJob::end);
+        jobs.values().forEach(TaskGroup::end);
     }
 
     int width() {
@@ -54,14 +54,15 @@ final class TaskHost {
                                 handler.run(Codecs.decode(type.inputs(), input), resources)));
     }
 
-    @Nullable HostedJob find(long job) {
+    @Nullable TaskGroup<Long, TaskReply> find(long job) {
         return jobs.get(job);
     }
 
     /// The job's part on this node, created at its first use.
-    HostedJob open(long job, NodeId coordinator) {
-        HostedJob created = new HostedJob(env);
-        HostedJob known = jobs.putIfAbsent(job, created);
+    TaskGroup<Long, TaskReply> open(long job, NodeId coordinator) {
+        TaskGroup<Long, TaskReply> created =
+                new TaskGroup<>(env, "job-task", new TaskReply.Unknown(), TaskReply.Failed::of);
+        TaskGroup<Long, TaskReply> known = jobs.putIfAbsent(job, created);
         if (known != null) {
             return known;
         }
@@ -87,7 +88,7 @@ final class TaskHost {
             case TaskRequest.Probe(long job) ->
                     jobs.containsKey(job) ? new TaskReply.Running(width) : new TaskReply.Unknown();
             case TaskRequest.End(long job) -> {
-                HostedJob hosted = jobs.get(job);
+                TaskGroup<Long, TaskReply> hosted = jobs.get(job);
                 if (hosted != null) {
                     hosted.end();
                 }
@@ -98,25 +99,30 @@ final class TaskHost {
 
     private TaskReply startTask(NodeId from, TaskRequest.Start start) {
         TaskType.Handler<ByteSlice, ByteSlice> handler = handlers.get(start.type());
-        HostedJob hosted = from.equals(env.node()) ? find(start.job()) : open(start.job(), from);
+        TaskGroup<Long, TaskReply> hosted =
+                from.equals(env.node()) ? find(start.job()) : open(start.job(), from);
         if (handler == null || hosted == null) {
             return new TaskReply.Unknown();
         }
         hosted.forget(start.received());
         hosted.start(
                 start.task(),
-                () -> new TaskReply.Done(width, handler.run(start.input(), hosted.resources())));
+                () -> {
+                    env.metrics().counter("quorate_sql_job_tasks_total").increment();
+                    return new TaskReply.Done(
+                            width, handler.run(start.input(), hosted.resources()));
+                });
         return poll(start.job(), start.task());
     }
 
     private TaskReply poll(long job, long task) {
-        HostedJob hosted = jobs.get(job);
+        TaskGroup<Long, TaskReply> hosted = jobs.get(job);
         TaskReply reply = hosted == null ? new TaskReply.Unknown() : hosted.poll(task, POLL_NANOS);
         return reply == null ? new TaskReply.Running(width) : reply;
     }
 
     /// Ends the job here once its coordinator has ended it or is lost.
-    private void watch(long job, HostedJob hosted, NodeId coordinator) {
+    private void watch(long job, TaskGroup<Long, TaskReply> hosted, NodeId coordinator) {
         long heardNanos = env.clock().nanos();
         while (hosted.released().await(env, PROBE_INTERVAL_NANOS) == null) {
             hosted.cancelUnpolled(SILENCE_NANOS);

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Tag;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
+import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,8 @@ sealed interface TaskReply {
             @Nullable String context,
             ErrorObject object)
             implements TaskReply {
-        static Failed of(QuorateException error) {
+        static Failed of(Throwable failure) {
+            QuorateException error = InternalErrors.ofStatement(failure);
             return new Failed(
                     error.code().name(),
                     error.sqlState(),

@@ -5,6 +5,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
+import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.sql.exec.distributed.StagedQuery.Share;
@@ -21,6 +22,8 @@ import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.version.RequiredVersion;
+import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.ClusterNodes;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
@@ -30,7 +33,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A node's part in queries that are spread over the nodes: it begins some, and carries out tasks of all.
@@ -45,7 +47,7 @@ public final class ClusterStages implements Stages {
     private final Env env;
     private final NodeTransactions transactions;
     private final RegionClient regions;
-    private final StageNodes nodes;
+    private final ClusterMeta meta;
     private final StageHost host;
     private final NodeMemory memory;
     private final TemporaryFiles files;
@@ -53,14 +55,13 @@ public final class ClusterStages implements Stages {
     private final LongAdder attempts;
     private final LongAdder failures;
 
-    /// @param nodes all of the cluster
     /// @param memory and `files`: what the queries of this node use too
     /// @param processors that this node can count on: more tasks would only be in each other's way
     public ClusterStages(
             Env env,
             NodeTransactions transactions,
             RegionClient regions,
-            Supplier<List<NodeId>> nodes,
+            ClusterMeta meta,
             Functions functions,
             NodeMemory memory,
             TemporaryFiles files,
@@ -68,7 +69,7 @@ public final class ClusterStages implements Stages {
         this.env = env;
         this.transactions = transactions;
         this.regions = regions;
-        this.nodes = new StageNodes(env, nodes);
+        this.meta = meta;
         this.memory = memory;
         this.files = files;
         host =
@@ -99,7 +100,7 @@ public final class ClusterStages implements Stages {
         if (fileBytesMax != FileQuota.UNLIMITED && !ClusterFeature.STAGE_FILE_LIMIT.isActive(env)) {
             return null;
         }
-        int tasks = TableShares.TASKS_PER_NODE * nodes.all().size();
+        int tasks = TableShares.TASKS_PER_NODE * meta.nodes().size();
         List<Stage> stages = StageCutter.cut(part.input(), tasks, gateway);
         if (stages == null
                 || !RequiredVersion.isMet(
@@ -117,7 +118,8 @@ public final class ClusterStages implements Stages {
         try (StagedQuery query =
                 new StagedQuery(
                         env,
-                        nodes,
+                        meta::nodes,
+                        unreachableNodes(),
                         plans,
                         context.transaction().readTimestamp(),
                         context.workspace().quotaBytes(),
@@ -139,6 +141,16 @@ public final class ClusterStages implements Stages {
         } finally {
             given.forEach(host::letGo);
         }
+    }
+
+    /// The nodes that miss their heartbeats with this one. Each query would otherwise wait for them anew.
+    private List<NodeId> unreachableNodes() {
+        ClusterNodes membership = meta.membership();
+        ClusterHealth health =
+                membership == null ? ClusterHealth.EMPTY : membership.clusterHealth();
+        return health.members().keySet().stream()
+                .filter(node -> !health.areConnected(env.node(), node))
+                .toList();
     }
 
     /// Carries out what is the gateway's; false where that failed. It fails again where the whole part is done

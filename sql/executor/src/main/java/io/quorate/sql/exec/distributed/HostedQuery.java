@@ -3,17 +3,15 @@ package io.quorate.sql.exec.distributed;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.exec.spill.ShuffleOutput;
-import java.util.LinkedHashMap;
+import io.quorate.sql.internal.job.TaskGroup;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,25 +33,23 @@ final class HostedQuery {
     private final Env env;
     private final Semaphore turns;
     private final Promise<Boolean> end = new Promise<>();
-    private final Cancellation cancellation = new Cancellation();
+    private final TaskGroup<TaskId, StageReply> tasks;
     private volatile long heardNanos;
-    private final ReentrantLock lock = new ReentrantLock();
 
-    /// Guarded by `lock`.
-    private final Map<TaskId, Task> tasks = new LinkedHashMap<>();
-
-    private static final class Task {
-        private final Promise<StageReply> reply = new Promise<>();
-
-        /// Guarded by the query's lock.
-        private @Nullable ShuffleOutput output;
-    }
+    /// The thread that removes an output closes it.
+    private final Map<TaskId, ShuffleOutput> outputs = new ConcurrentHashMap<>();
 
     /// @param turns of the node's tasks
     HostedQuery(StageTask.Surroundings around, Semaphore turns) {
         this.around = around;
         this.env = around.env();
         this.turns = turns;
+        this.tasks =
+                new TaskGroup<>(
+                        env,
+                        "stage task",
+                        new StageReply.Failed("the query is over"),
+                        HostedQuery::replyTo);
         this.heardNanos = env.clock().nanos();
     }
 
@@ -63,7 +59,7 @@ final class HostedQuery {
 
     void end() {
         end.complete(true);
-        cancellation.cancel("the query is not wanted any more");
+        tasks.end();
     }
 
     boolean isOver() {
@@ -78,111 +74,57 @@ final class HostedQuery {
         }
         boolean isTold = isOver();
         end();
-        lock.lock();
-        try {
-            for (Task task : tasks.values()) {
-                if (task.output != null) {
-                    task.output.close();
-                }
-            }
-            tasks.clear();
-        } finally {
-            lock.unlock();
-        }
+        outputs.keySet().forEach(this::letGo);
         return isTold;
     }
 
     /// Begins the task if it is new, and waits a little for its end.
     StageReply run(StageRequest.Run request) {
-        if (isOver()) {
-            return new StageReply.Failed("the query is over");
-        }
         heard();
-        StageReply reply = begun(request).reply.await(env, PATIENCE_NANOS);
+        tasks.start(request.task(), () -> carryOut(request));
+        StageReply reply = tasks.poll(request.task(), PATIENCE_NANOS);
         return reply == null ? new StageReply.Running() : reply;
     }
 
-    private Task begun(StageRequest.Run request) {
-        lock.lock();
-        try {
-            Task known = tasks.get(request.task());
-            if (known != null) {
-                return known;
-            }
-            Task task = new Task();
-            tasks.put(request.task(), task);
-            Priority.BULK.start(
-                    env.tasks(), "stage task", () -> carryOut(task, request.assignment()));
-            return task;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void carryOut(Task task, StageRequest.Assignment assignment) {
+    private StageReply carryOut(StageRequest.Run request) {
         turns.acquireUninterruptibly();
         try (MemoryAccount account = new MemoryAccount(around.memory().heap().clients())) {
-            StageTask work = new StageTask(around, assignment);
-            StageTask.Result result =
-                    cancellation.call(env, () -> new StatementMemory(account).call(work::run));
+            StageTask work = new StageTask(around, request.assignment());
+            StageTask.Result result = new StatementMemory(account).call(work::run);
             if (result.output() != null) {
                 around.outputs().increment();
-                keep(task, result.output());
+                hold(request.task(), result.output());
             }
-            task.reply.complete(result.reply());
-        } catch (RuntimeException | Error failure) {
-            task.reply.complete(
-                    InternalErrors.isBug(failure)
-                            ? new StageReply.Crashed(InternalErrors.trace(failure))
-                            : new StageReply.Failed(failure.toString()));
+            return result.reply();
         } finally {
             turns.release();
-            // Nobody waits for ever for a task that ended in a way it should not.
-            task.reply.complete(new StageReply.Failed("it broke off"));
         }
     }
 
-    /// Holds an output that was made elsewhere.
+    private static StageReply replyTo(Throwable failure) {
+        return InternalErrors.isBug(failure)
+                ? new StageReply.Crashed(InternalErrors.trace(failure))
+                : new StageReply.Failed(failure.toString());
+    }
+
+    /// Keeps an output for other tasks to fetch. If the query ends meanwhile, either [#awaitEnd] finds the output or this method sees the end.
     void hold(TaskId id, ShuffleOutput output) {
-        Task task = new Task();
-        task.reply.complete(new StageReply.Done(output.rows(), output.bytes()));
-        lock.lock();
-        try {
-            tasks.put(id, task);
-        } finally {
-            lock.unlock();
+        outputs.put(id, output);
+        if (isOver()) {
+            letGo(id);
         }
-        keep(task, output);
     }
 
     void letGo(TaskId id) {
-        lock.lock();
-        try {
-            Task task = tasks.remove(id);
-            if (task != null && task.output != null) {
-                task.output.close();
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void keep(Task task, ShuffleOutput output) {
-        lock.lock();
-        try {
-            if (end.isDone()) {
-                output.close();
-            } else {
-                task.output = output;
-            }
-        } finally {
-            lock.unlock();
+        ShuffleOutput output = outputs.remove(id);
+        if (output != null) {
+            output.close();
         }
     }
 
     /// An output that cannot be read is as good as lost: its task is carried out again, elsewhere.
     StageReply fetch(StageRequest.Fetch request) {
-        ShuffleOutput output = outputOf(request.task());
+        ShuffleOutput output = outputs.get(request.task());
         if (output == null) {
             return new StageReply.Unknown();
         }
@@ -196,16 +138,6 @@ final class HostedQuery {
                 log.warn("an output of {} is lost", request.task(), failure);
             }
             return new StageReply.Unknown();
-        }
-    }
-
-    private @Nullable ShuffleOutput outputOf(TaskId id) {
-        lock.lock();
-        try {
-            Task task = tasks.get(id);
-            return task == null ? null : task.output;
-        } finally {
-            lock.unlock();
         }
     }
 }

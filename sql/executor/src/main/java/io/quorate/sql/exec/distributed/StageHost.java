@@ -3,10 +3,8 @@ package io.quorate.sql.exec.distributed;
 import io.quorate.common.env.NodeId;
 import io.quorate.sql.exec.spill.ShuffleOutput;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
 /// What a node does for the queries of all gateways.
 final class StageHost {
@@ -15,10 +13,7 @@ final class StageHost {
 
     private final StageTask.Surroundings around;
     private final Semaphore turns;
-    private final ReentrantLock lock = new ReentrantLock();
-
-    /// Guarded by `lock`.
-    private final Map<Long, HostedQuery> queries = new TreeMap<>();
+    private final Map<Long, HostedQuery> queries = new ConcurrentSkipListMap<>();
 
     /// @param tasksAtOnce others wait for their turn
     StageHost(StageTask.Surroundings around, int tasksAtOnce) {
@@ -33,18 +28,14 @@ final class StageHost {
 
     /// For how many queries there may be something.
     long queryCount() {
-        lock.lock();
-        try {
-            return queries.values().stream().filter(query -> !query.isOver()).count();
-        } finally {
-            lock.unlock();
-        }
+        return queries.values().stream().filter(query -> !query.isOver()).count();
     }
 
     private StageReply handle(NodeId from, StageRequest request) {
         boolean isKnownAfterwards =
                 request instanceof StageRequest.Run || request instanceof StageRequest.Forget;
-        HostedQuery query = find(request.query(), isKnownAfterwards);
+        HostedQuery query =
+                isKnownAfterwards ? open(request.query()) : queries.get(request.query());
         if (query == null) {
             return new StageReply.Unknown();
         }
@@ -64,51 +55,32 @@ final class StageHost {
 
     /// Holds an output that this node made for its own query, until it is [let go][#letGo].
     void hold(TaskId task, ShuffleOutput output) {
-        HostedQuery query = find(task.query(), true);
-        if (query != null) {
-            query.hold(task, output);
-        }
+        open(task.query()).hold(task, output);
     }
 
     void letGo(TaskId task) {
-        HostedQuery query = find(task.query(), false);
+        HostedQuery query = queries.get(task.query());
         if (query != null) {
             query.letGo(task);
         }
     }
 
-    private @Nullable HostedQuery find(long number, boolean isMade) {
-        lock.lock();
-        try {
-            HostedQuery known = queries.get(number);
-            if (known != null || !isMade) {
-                return known;
-            }
-            HostedQuery query = new HostedQuery(around, turns);
-            queries.put(number, query);
-            around.env()
-                    .tasks()
-                    .start(
-                            "query in stages",
-                            () -> {
-                                if (query.awaitEnd()) {
-                                    // What was sent before may arrive after.
-                                    around.env().tasks().sleepNanos(LATE_NANOS);
-                                }
-                                remove(number);
-                            });
-            return query;
-        } finally {
-            lock.unlock();
+    /// The query's part on this node, created at its first use.
+    private HostedQuery open(long number) {
+        HostedQuery created = new HostedQuery(around, turns);
+        HostedQuery known = queries.putIfAbsent(number, created);
+        if (known != null) {
+            return known;
         }
+        around.env().tasks().start("query in stages", () -> removeAtEnd(number, created));
+        return created;
     }
 
-    private void remove(long number) {
-        lock.lock();
-        try {
-            queries.remove(number);
-        } finally {
-            lock.unlock();
+    private void removeAtEnd(long number, HostedQuery query) {
+        if (query.awaitEnd()) {
+            // A request that arrives late must find the query ended, and not create it again.
+            around.env().tasks().sleepNanos(LATE_NANOS);
         }
+        queries.remove(number);
     }
 }
