@@ -8,6 +8,7 @@ import io.quorate.common.env.Tasks;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
+import io.quorate.common.internal.Components;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
@@ -99,7 +100,7 @@ public final class RaftStore implements Closeable {
     private final SnapshotReceiver receiver;
     private final UnknownGroups unknown;
     private final LivenessLoop livenessLoop;
-    private final Tasks.Task livenessTask;
+    private final Components components = new Components();
     private final Replica.Surroundings around;
     private volatile @Nullable PlacementLoop placement;
     private volatile Supplier<NodeHealth.State> serving = () -> NodeHealth.State.LIVE;
@@ -113,49 +114,66 @@ public final class RaftStore implements Closeable {
     public RaftStore(Env env, RaftStoreConfig config) {
         this.env = env;
         this.config = config;
-        this.log =
-                RaftLog.open(
-                        env,
-                        new LogConfig(
-                                config.clusterId(),
-                                config.segmentBytes(),
-                                config.extentBytes(),
-                                config.faults().skipLogSync()));
-        this.reserve = new DiskReserve(env, log::isFull, log::writtenBytes, this::roomChanged);
-        this.files = new SnapshotFiles(env.disk());
-        cleanSnapshots();
-        this.snapshotRate = config.snapshots()::bytesPerSecond;
-        this.snapshots = new SnapshotDispatcher(env, config.snapshots(), new SnapshotOutbox());
-        this.receiver =
-                new SnapshotReceiver(
-                        env, files, config.snapshots().transfersMax(), new SnapshotInbox());
-        this.unknown = new UnknownGroups(env, (long) config.electionTicks() * config.tickMillis());
-        boolean first = log.isNew();
-        this.livenessLoop =
-                new LivenessLoop(env, config.supportTimes(), nextLife(), first, new ProbedStore());
-        this.around =
-                new Replica.Surroundings(
-                        env,
-                        StoreMetrics.of(env.metrics()),
-                        livenessLoop.liveness(),
-                        config.snapshots(),
-                        snapshots,
-                        () -> log.bytes() / LOG_BYTES_PER_CACHE_BYTE <= config.entryCacheBytesMax(),
-                        files,
-                        reserve,
-                        (long) config.tickMillis() * RaftLoop.TICKS_PER_LOOK_AT_LOG,
-                        changes,
-                        requests);
-        this.writer =
-                new LogWriter(
-                        env,
-                        log,
-                        config.writeBytesMax(),
-                        group -> post(group, new LoopEvent.HoldsUpLog(group)));
-        this.threads = new StoreThreads(env, config.driver(), writer, files, this::forget);
-        this.livenessTask = livenessLoop.start();
-        this.monitor = new HealthMonitor(env, log::diskTotals);
+        // The monitor stops last, so that a disk that stalls during the stop still ends the node.
+        Components last = components.reserve();
+        try {
+            this.log =
+                    RaftLog.open(
+                            env,
+                            new LogConfig(
+                                    config.clusterId(),
+                                    config.segmentBytes(),
+                                    config.extentBytes(),
+                                    config.faults().skipLogSync()));
+            components.onStop(this::closeLog);
+            this.reserve = new DiskReserve(env, log::isFull, log::writtenBytes, this::roomChanged);
+            this.files = new SnapshotFiles(env.disk());
+            cleanSnapshots();
+            this.snapshotRate = config.snapshots()::bytesPerSecond;
+            this.snapshots = new SnapshotDispatcher(env, config.snapshots(), new SnapshotOutbox());
+            this.receiver =
+                    new SnapshotReceiver(
+                            env, files, config.snapshots().transfersMax(), new SnapshotInbox());
+            this.unknown =
+                    new UnknownGroups(env, (long) config.electionTicks() * config.tickMillis());
+            boolean first = log.isNew();
+            this.livenessLoop =
+                    new LivenessLoop(
+                            env, config.supportTimes(), nextLife(), first, new ProbedStore());
+            this.around =
+                    new Replica.Surroundings(
+                            env,
+                            StoreMetrics.of(env.metrics()),
+                            livenessLoop.liveness(),
+                            config.snapshots(),
+                            snapshots,
+                            () ->
+                                    log.bytes() / LOG_BYTES_PER_CACHE_BYTE
+                                            <= config.entryCacheBytesMax(),
+                            files,
+                            reserve,
+                            (long) config.tickMillis() * RaftLoop.TICKS_PER_LOOK_AT_LOG,
+                            changes,
+                            requests);
+            this.writer =
+                    new LogWriter(
+                            env,
+                            log,
+                            config.writeBytesMax(),
+                            group -> post(group, new LoopEvent.HoldsUpLog(group)));
+            this.threads = new StoreThreads(env, config.driver(), writer, files, this::forget);
+            components.onStop(threads::close);
+            components.add(livenessLoop.start(), this::stopLiveness);
+            components.onStop(snapshots::close);
+            this.monitor = last.add(new HealthMonitor(env, log::diskTotals), HealthMonitor::stop);
+            serve();
+        } catch (RuntimeException | Error failure) {
+            components.abort(failure);
+            throw failure;
+        }
+    }
 
+    private void serve() {
         env.network().serve(SnapshotRequest.SERVICE, (_, request) -> receiver.handle(request));
         env.network().serve(TransferStep.SERVICE, (_, step) -> receiver.handle(step));
         env.network().serve(SnapshotOrder.SERVICE, (_, order) -> snapshots.handle(order));
@@ -403,6 +421,7 @@ public final class RaftStore implements Closeable {
                         policy,
                         regionPlacement,
                         drained);
+        components.onStop(placement::stop);
     }
 
     /// Connects placement with the layers that know the keys. Not a stable API.
@@ -637,21 +656,19 @@ public final class RaftStore implements Closeable {
     /// undetermined. Nothing of the network may call in any more, or it is not listened to.
     @Override
     public void close() {
-        PlacementLoop placing = placement;
-        if (placing != null) {
-            placing.stop();
-        }
-        snapshots.close();
+        components.stop();
+    }
+
+    private void stopLiveness(Tasks.Task task) {
         livenessLoop.stop();
-        livenessTask.join();
-        threads.close();
+        task.join();
+    }
+
+    private void closeLog() {
         try {
             log.close();
         } catch (IOException e) {
             throw new QuorateException(ErrorCode.IO_ERROR, "cannot close the log", e);
-        } finally {
-            // Last, so that a disk that stalls during the stop still ends the node.
-            monitor.stop();
         }
     }
 

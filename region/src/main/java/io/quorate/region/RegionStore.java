@@ -7,6 +7,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Components;
 import io.quorate.common.internal.Deadline;
 import io.quorate.common.internal.Periodic;
 import io.quorate.common.internal.Periodic.Option;
@@ -73,7 +74,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -85,6 +85,9 @@ import org.slf4j.LoggerFactory;
 
 /// The regions of one node: opens those found on the engine and those that splits make, and answers
 /// requests to them.
+///
+/// It starts in two stages. After [#start] it serves its own replicas, and after [#manage] it also takes part in the work of the
+/// cluster. Both add to one list of [Components], which [#close] stops in reverse, also after a stage has failed.
 ///
 /// Close it before the Raft store that runs its groups, and the engine after both.
 public final class RegionStore implements RegionService, LocalRegions, AutoCloseable {
@@ -125,8 +128,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     /// Starts the rounds of merges; set by [#manage].
     private volatile @Nullable Consumer<MergePolicy> mergeStarter;
 
-    /// Ends what [#manage] started.
-    private final List<Runnable> managers = new CopyOnWriteArrayList<>();
+    private final Components components = new Components();
 
     /// A store in which no programs run.
     public RegionStore(
@@ -192,6 +194,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         recorder = new ClosedRecorder(env, groups);
         closer = new TimestampCloser(context, replicas, recorder);
         maintenance = new StoreMaintenance(env, groups, engine, replicas, this::resignAndDrop);
+        components.onStop(this::closeReplicas);
     }
 
     /// Makes the first region, which holds all keys, with these replicas. Every one of them is told
@@ -214,6 +217,16 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
 
     /// Opens every region found on the engine and answers calls from now on.
     public void start() {
+        openReplicas();
+        components.start(flushLoop::start, flushLoop::stop);
+        components.start(sweepLoop::start, sweepLoop::stop);
+        components.start(monitor::start, monitor::stop);
+        components.start(() -> admission.start(replicas::get), admission::stop);
+        components.start(reclaimLoop::start, reclaimLoop::stop);
+        components.start(this::serve, this::stopServing);
+    }
+
+    private void openReplicas() {
         if (groups.hasDamage()) {
             birth.set(null);
         }
@@ -229,11 +242,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         }
         groups.onUnknownGroup(this::invited);
         groups.onUnknownCandidate(this::joinIfFresh);
-        flushLoop.start();
-        sweepLoop.start();
-        reclaimLoop.start();
-        monitor.start();
-        admission.start(replicas::get);
+    }
+
+    private void serve() {
         env.metrics().gauge("quorate_region_replicas_count", replicas::size);
         env.network()
                 .serve(
@@ -284,7 +295,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         Periodic recording =
                 new Periodic(
                         env, "region-record-closed", Option.CANCELLABLE, Option.PLATFORM_THREAD);
-        managers.add(recording.start(ClosedRecorder.ROUND_NANOS, recorder::round)::stop);
+        components.onStop(recording.start(ClosedRecorder.ROUND_NANOS, recorder::round)::stop);
 
         Splitter splitter = new Splitter(env, groups, replicas, management, current);
         repeat("region-split", management.split().roundNanos(), splitter::round);
@@ -373,7 +384,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     }
 
     private void repeat(String name, long pauseNanos, Runnable round) {
-        managers.add(new Periodic(env, name, Option.CANCELLABLE).start(pauseNanos, round)::stop);
+        components.onStop(
+                new Periodic(env, name, Option.CANCELLABLE).start(pauseNanos, round)::stop);
     }
 
     @Override
@@ -583,7 +595,12 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     /// Requests that wait are answered as busy.
     @Override
     public void close() {
-        managers.forEach(Runnable::run);
+        components.stop();
+    }
+
+    /// Replicates the row locks that leaders hold in memory, and then refuses requests. It also ends long waits inside the engine,
+    /// because the loops that stop next may be in one.
+    private void stopServing() {
         replicas.values().stream()
                 .filter(RegionReplica::isLeading)
                 .map(replica -> env.tasks().start("store-locks", replica::storeLocks))
@@ -592,11 +609,11 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         closed = true;
         maintenance.close();
         engine.stopWaiting();
-        reclaimLoop.stop();
-        admission.stop();
-        monitor.stop();
-        sweepLoop.stop();
-        flushLoop.stop();
+    }
+
+    private void closeReplicas() {
+        // A store that never came to serve must open no more regions either.
+        closed = true;
         replicas.values().forEach(RegionReplica::close);
     }
 
@@ -718,8 +735,13 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         }
     }
 
-    /// Joins a region, unless a split's regions are about to open: it may be one of them, or come from a split in their logs,
-    /// and joining would discard its log and its right to vote. Invitations are repeated.
+    /// Joins a region, unless the regions of a split are about to open. Otherwise this could happen:
+    ///
+    /// 1. A split is applied, and another thread is started to open its new regions.
+    /// 2. An invitation arrives first, for one of them or for a region that a later split in their logs will make.
+    /// 3. The store joins with an empty replica, which discards that region's log and its right to vote.
+    ///
+    /// An invitation that is ignored here is repeated.
     private void invited(GroupId group) {
         whileNothingChanges(() -> {
             if (splitsOpening.get() == 0) {

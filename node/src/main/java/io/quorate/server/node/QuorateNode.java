@@ -11,6 +11,7 @@ import io.quorate.common.env.Tasks.Task;
 import io.quorate.common.env.scheduler.Scheduler;
 import io.quorate.common.env.usage.MemoryUse;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Components;
 import io.quorate.common.metrics.Latency;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.pgwire.ClientTls;
@@ -61,7 +62,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One running node.
+/// One running node. Its constructor starts the layers from the bottom up, as one list of [Components], and [#close] stops them
+/// in the reverse order. A constructor that throws has stopped those that it had started.
 public final class QuorateNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuorateNode.class);
     private static final String ENGINE_DIRECTORY = "kv";
@@ -72,15 +74,14 @@ public final class QuorateNode implements AutoCloseable {
     /// A removed node serves this much longer, so that a client that watches the decommission there sees it end.
     private static final long LINGER_NANOS = 3_000_000_000L;
 
+    private final Components components = new Components();
     private final Env env;
     private final RaftStore raft;
     private final TsoNode tso;
-    private final StorageEngine engine;
     private final RegionStore regions;
     private final Transactions transactions;
     private final QuorateSql sql;
     private final NodeTasks backupTasks;
-    private final GarbageCollection garbageCollection;
     private final NodeRegistry registry;
     private final NodeMonitor monitor;
     private final Drain drain;
@@ -153,60 +154,96 @@ public final class QuorateNode implements AutoCloseable {
                 Founding.await(
                         boundTemporaryFiles(machine, descriptors), directory, placement.replicas());
         env = founding.env();
-        raft =
-                new RaftStore(
-                        env,
-                        RaftStoreConfig.standard(clusterId)
-                                .withProcessors(
-                                        Runtime.getRuntime().availableProcessors() / heap.nodes()));
-        tso = new TsoNode(env, raft, founding.firstVoters(), directory);
-        registry = tso.registry();
-        Path engineDirectory = Path.of(env.disk().machinePath(ENGINE_DIRECTORY));
-        boolean rebuilds =
-                tso.meta().nodes().size() > 1 && StorageEngines.setAsideIfCorrupt(engineDirectory);
-        engine =
-                StorageEngines.rocksWithin(
-                        engineDirectory, storage.memoryBytes(), descriptors.engineFiles());
-        regions =
-                new RegionStore(
-                        env,
-                        raft,
-                        engine,
-                        tso.oracle(),
-                        RegionStoreOptions.of(heap.nodes(), storage.memoryBytes()),
-                        faults.region(),
-                        QuorateSql.programs(heap.budget()));
-        regions.bootstrap(rebuilds ? List.of() : founding.firstVoters());
+        // The engine opens after the Raft store, which locks the directory and checks its owner.
+        // It also closes after that store, whose appliers write to it until they end.
+        Components belowRaft = components.reserve();
+        try {
+            raft =
+                    new RaftStore(
+                            env,
+                            RaftStoreConfig.standard(clusterId)
+                                    .withProcessors(
+                                            Runtime.getRuntime().availableProcessors()
+                                                    / heap.nodes()));
+            components.onStop(raft::close);
+            tso = new TsoNode(env, raft, founding.firstVoters(), directory);
+            components.onStop(tso::stop);
+            registry = tso.registry();
+
+            Path engineDirectory = Path.of(env.disk().machinePath(ENGINE_DIRECTORY));
+            boolean rebuilds =
+                    tso.meta().nodes().size() > 1
+                            && StorageEngines.setAsideIfCorrupt(engineDirectory);
+            StorageEngine engine =
+                    StorageEngines.rocksWithin(
+                            engineDirectory, storage.memoryBytes(), descriptors.engineFiles());
+            belowRaft.onStop(engine::close);
+            regions =
+                    new RegionStore(
+                            env,
+                            raft,
+                            engine,
+                            tso.oracle(),
+                            RegionStoreOptions.of(heap.nodes(), storage.memoryBytes()),
+                            faults.region(),
+                            QuorateSql.programs(heap.budget()));
+            components.onStop(regions::close);
+            RegionRouter router =
+                    startRegions(rebuilds ? List.of() : founding.firstVoters(), directory, storage);
+
+            transactions =
+                    new Transactions(
+                            env,
+                            tso.oracle(),
+                            router,
+                            tso::leader,
+                            faults.transactions(),
+                            heap.writes());
+            sql =
+                    new QuorateSql(
+                            env,
+                            transactions,
+                            tso.oracle(),
+                            tso.meta(),
+                            router,
+                            heap.nodes(),
+                            // Also where nodes share them: one of those leads most regions.
+                            Runtime.getRuntime().availableProcessors(),
+                            limits);
+            components.onStop(sql::close);
+            drain = new Drain(env, raft, sql, pgServer::get);
+            env.network().serve(DrainWire.SERVICE, (_, request) -> drain.take(request));
+
+            startPlacement(directory, placement);
+            // Garbage collection must know of this node before it runs a transaction.
+            components.start(() -> registry.register(self), registry::close);
+            machine.network()
+                    .serve(JoinService.JOIN, (_, request) -> JoinService.admit(registry, request));
+            transactions.setMembers(tso.meta()::currentNodes);
+            backupTasks = new NodeTasks(env, sql, limits.heap());
+            startSql();
+            monitor = components.add(startMonitor(), NodeMonitor::close);
+            directory.subscribe(this::checkMembership);
+        } catch (RuntimeException | Error failure) {
+            components.abort(failure);
+            throw failure;
+        }
+        log.info("node started node={}", env.node());
+    }
+
+    /// @param firstVoters of the first region; empty if this node must not create it
+    private RegionRouter startRegions(
+            List<NodeId> firstVoters, NodeDirectory directory, StorageConfig storage) {
+        regions.bootstrap(firstVoters);
         regions.keepWritable(SystemKeys.RANGE);
         regions.start();
-        RegionRouter router =
-                regions.manage(
-                        new RegionManagement(
-                                directory::members,
-                                tso::leader,
-                                tso.meta()::allocateIds,
-                                storage.split()));
-        transactions =
-                new Transactions(
-                        env,
-                        tso.oracle(),
-                        router,
-                        tso::leader,
-                        faults.transactions(),
-                        heap.writes());
-        sql =
-                new QuorateSql(
-                        env,
-                        transactions,
-                        tso.oracle(),
-                        tso.meta(),
-                        router,
-                        heap.nodes(),
-                        // Also where nodes share them: one of those leads most regions.
-                        Runtime.getRuntime().availableProcessors(),
-                        limits);
-        drain = new Drain(env, raft, sql, pgServer::get);
-        env.network().serve(DrainWire.SERVICE, (_, request) -> drain.take(request));
+        return regions.manage(
+                new RegionManagement(
+                        directory::members, tso::leader, tso.meta()::allocateIds, storage.split()));
+    }
+
+    /// Tells placement where its figures and rules come from, and then starts it.
+    private void startPlacement(NodeDirectory directory, PlacementConfig placement) {
         raft.reportServing(this::serving);
         raft.reportHost(this::host);
         raft.limitSnapshots(sql::replicaCopyBytesPerSecond);
@@ -214,32 +251,32 @@ public final class QuorateNode implements AutoCloseable {
         raft.reportStatements(() -> Arrays.stream(statements.counts()).sum());
         raft.regionPlacement().follow(sql::placementRules);
         raft.place(directory, placement, sql::replicaPolicy, registry::drained);
-        registry.register(self);
-        machine.network()
-                .serve(JoinService.JOIN, (_, request) -> JoinService.admit(registry, request));
-        transactions.setMembers(tso.meta()::currentNodes);
-        backupTasks = new NodeTasks(env, sql, limits.heap());
+    }
+
+    /// Starts the SQL engine, and the work of the lower layers that needs its catalog.
+    private void startSql() {
         sql.start();
         sql.startSubscriptions(new JdbcConnector(env));
         sql.jobs().schedule(new LayoutConversionJob(env, sql.jobs(), regions.conversion()));
         regions.keepTogether(sql.keyGroups());
         regions.startMerging(sql.mergePolicy());
-        garbageCollection =
+        GarbageCollection collection =
                 transactions.collectGarbage(
                         tso.meta()::currentNodes, GarbageConfig.STANDARD, sql.graveyard());
-        monitor =
-                new NodeMonitor(
-                        env,
-                        sql,
-                        transactions,
-                        registry,
-                        ClusterClock.of(tso.meta()),
-                        () -> pgServer.get() != null,
-                        drain::isOn,
-                        raft::isCatchingUp,
-                        this::leadsOracle);
-        directory.subscribe(this::checkMembership);
-        log.info("node started node={}", env.node());
+        components.onStop(collection::close);
+    }
+
+    private NodeMonitor startMonitor() {
+        return new NodeMonitor(
+                env,
+                sql,
+                transactions,
+                registry,
+                ClusterClock.of(tso.meta()),
+                () -> pgServer.get() != null,
+                drain::isOn,
+                raft::isCatchingUp,
+                this::leadsOracle);
     }
 
     private static DescriptorBudget descriptorBudget(
@@ -324,6 +361,7 @@ public final class QuorateNode implements AutoCloseable {
             throw new IllegalStateException("a node has one backup schedule");
         }
         backups = new BackupScheduler(env, transactions, sql.jobs(), backupTasks, schedule);
+        components.onStop(backups::close);
     }
 
     /// Lets this node read and write a remote storage for backups and restores that others drive.
@@ -445,22 +483,14 @@ public final class QuorateNode implements AutoCloseable {
         }
     }
 
-    /// Ends clients first, then everything below in the order of use.
+    /// Ends the clients, and then stops the components that they use.
     @Override
     public void close() {
-        endClients();
-        BackupScheduler scheduler = backups;
-        if (scheduler != null) {
-            scheduler.close();
+        try {
+            endClients();
+        } finally {
+            components.stop();
         }
-        monitor.close();
-        registry.close();
-        garbageCollection.close();
-        sql.close();
-        regions.close();
-        tso.stop();
-        raft.close();
-        engine.close();
         log.info("node stopped node={}", env.node());
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Components;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.metrics.Event;
 import io.quorate.common.version.ClusterFeature;
@@ -148,6 +149,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
     private final Services services;
     private final Delegates delegates;
     private final ForwardingNode forwarding;
+    private final Components components = new Components();
     private final CatalogUpgrade upgrade = new CatalogUpgrade();
     private final PlacementCache placements = new PlacementCache();
     private final ConnectionSlots slots;
@@ -254,27 +256,15 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
         Supplier<SessionLocks> backgroundLocks =
                 () -> locks.open(freeProcessId(), () -> 0, () -> {});
         Jobs jobs = new Jobs(env, regions, processors, transactions, meta::nodes, backgroundLocks);
-        SubscriptionViews subscriptions = new SubscriptionViews(transactions, env.clock());
         SystemCatalog system =
-                new SystemCatalog(
-                        env.metrics(),
+                systemCatalog(
+                        transactions,
+                        regions,
                         functions,
-                        memory.systemViewBytesMax(),
-                        List.of(
-                                StatementsView.of(monitor),
-                                TableRegionsView.of(env, regions),
-                                TableSizesView.of(env, regions),
-                                EventsView.of(events),
-                                LinksView.of(meta),
-                                subscriptions.status(),
-                                JobsView.of(jobs.registry()),
-                                ColocationGroupsView.of(env)),
-                        contents -> {
-                            new SlotViews(new SlotPositions(replicationSlots, changeLog))
-                                    .register(contents);
-                            subscriptions.register(contents);
-                        });
-
+                        memory,
+                        monitor,
+                        jobs,
+                        new SlotPositions(replicationSlots, changeLog));
         schemas =
                 new SchemaManager(
                         env,
@@ -283,13 +273,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                         meta,
                         new CatalogStore(system.views()),
                         backgroundLocks);
-        schemas.onNewCatalog(logSettings::refresh);
-        transactions.setAgeLimit(
-                () -> ClusterSettings.transactionAgeSecondsMax(schemas.leases().current()));
         files = new TemporaryFiles(env.disk(), env.metrics());
-        env.metrics().gauge("quorate_sql_query_memory_bytes", memory::heldBytes);
-        env.metrics().gauge("quorate_sql_client_memory_bytes", limits.heap().clients()::heldBytes);
-        env.metrics().gauge("quorate_sql_total_memory_bytes", limits.heap().total()::heldBytes);
         slots = new ConnectionSlots(limits);
         logins = new Logins(env, schemas);
         stages =
@@ -301,7 +285,9 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
         ClusterSessions clusterSessions = new ClusterSessions(env, meta::nodes, new OwnSessions());
         Binder binder = new Binder(functions);
         ClusterUsage usage = new ClusterUsage(schemas, transactions, meta::nodes, locks::isHost);
-        transactions.waitGraph().reportVictims(this::countDeadlock);
+        TableSampler sampler =
+                new TableSampler(
+                        env, jobs, regions, transactions, functions, TableSampler.Limits.STANDARD);
         services =
                 new Services(
                         env,
@@ -314,21 +300,11 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                         new LargeObjectIds(meta::allocateIds),
                         new StatisticsKeeper(
                                 jobs,
-                                new TableSampler(
-                                        env,
-                                        jobs,
-                                        regions,
-                                        transactions,
-                                        functions,
-                                        TableSampler.Limits.STANDARD),
+                                sampler,
                                 usage,
                                 locks::isHost,
                                 schemas,
-                                (table, schema) ->
-                                        binder.generatedOf(
-                                                table,
-                                                new BindContext(
-                                                        schema, List.of(), SessionFormat.DEFAULT))),
+                                (table, schema) -> binder.generatedOf(table, plainContext(schema))),
                         usage,
                         binder,
                         planner,
@@ -372,6 +348,56 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                         regions,
                         this::changeSchema,
                         new DrivenJobs(env, jobs, meta::nodes, processors));
+        components.onStop(services.plans().budget()::close);
+        components.onStop(services.notifications()::stop);
+        registerCallbacks(transactions, logSettings);
+        registerGauges(memory, limits);
+    }
+
+    private SystemCatalog systemCatalog(
+            NodeTransactions transactions,
+            RegionClient regions,
+            Functions functions,
+            NodeMemory memory,
+            StatementMonitor monitor,
+            Jobs jobs,
+            SlotPositions positions) {
+        SubscriptionViews subscriptions = new SubscriptionViews(transactions, env.clock());
+        return new SystemCatalog(
+                env.metrics(),
+                functions,
+                memory.systemViewBytesMax(),
+                List.of(
+                        StatementsView.of(monitor),
+                        TableRegionsView.of(env, regions),
+                        TableSizesView.of(env, regions),
+                        EventsView.of(events),
+                        LinksView.of(meta),
+                        subscriptions.status(),
+                        JobsView.of(jobs.registry()),
+                        ColocationGroupsView.of(env)),
+                contents -> {
+                    new SlotViews(positions).register(contents);
+                    subscriptions.register(contents);
+                });
+    }
+
+    private static BindContext plainContext(Schema schema) {
+        return new BindContext(schema, List.of(), SessionFormat.DEFAULT);
+    }
+
+    /// Other threads may call these at once, so they are registered when all fields are set.
+    private void registerCallbacks(NodeTransactions transactions, LogSettings logSettings) {
+        schemas.onNewCatalog(logSettings::refresh);
+        transactions.setAgeLimit(
+                () -> ClusterSettings.transactionAgeSecondsMax(schemas.leases().current()));
+        transactions.waitGraph().reportVictims(this::countDeadlock);
+    }
+
+    private void registerGauges(NodeMemory memory, ClientLimits limits) {
+        env.metrics().gauge("quorate_sql_query_memory_bytes", memory::heldBytes);
+        env.metrics().gauge("quorate_sql_client_memory_bytes", limits.heap().clients()::heldBytes);
+        env.metrics().gauge("quorate_sql_total_memory_bytes", limits.heap().total()::heldBytes);
         env.metrics().gauge("quorate_sql_sessions_open", sessions::size);
     }
 
@@ -548,18 +574,19 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
         return new LoginAudit(services.logSettings(), schemas::catalog);
     }
 
-    /// Deletes what queries of an earlier process left, and begins to keep the schema and its lease.
+    /// Deletes what queries of an earlier process left, and starts the engine's components. [#close] stops them in the reverse
+    /// order, also after a failure here.
     public void start() {
         files.clear();
         stages.start();
         services.builds().start();
-        services.jobs().start();
-        services.locks().start();
-        schemas.start();
-        services.sequences().start();
-        services.usage().start();
+        components.start(services.locks()::start, services.locks()::stop);
+        components.start(schemas::start, schemas::stop);
+        components.start(services.sequences()::start, services.sequences()::stop);
+        components.start(jobs()::start, jobs()::stop);
+        components.start(services.usage()::start, services.usage()::stop);
         services.statistics().start();
-        delegates.start();
+        components.start(delegates::start, delegates::close);
         jobs().schedule(
                         new BackgroundUpgrade(
                                 schemas,
@@ -759,15 +786,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
     /// Stops keeping the lease; open sessions end with their connections.
     @Override
     public void close() {
-        delegates.close();
-        services.usage().stop();
-        services.jobs().stop();
-        services.plans().budget().close();
-        services.notifications().stop();
-
-        services.sequences().stop();
-        schemas.stop();
-        services.locks().stop();
+        components.stop();
     }
 
     /// Before a stop: lets other nodes take this node's sequences over at once.
