@@ -7,8 +7,9 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.Snapshots.Snapshot;
 import io.quorate.txn.api.Isolation;
-import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.buffer.VisibleWrites;
 import io.quorate.txn.internal.ConstraintAccess;
 import io.quorate.txn.internal.UpsertLocks;
 import io.quorate.txn.lock.Conflicts;
@@ -23,39 +24,33 @@ import org.jspecify.annotations.Nullable;
 /// below that timestamp: a held lock raises the check's snapshot, and a noted lock is lowered to it.
 record ConstraintReads(
         TransactionParts parts,
-        RowLocking locking,
-        TransactionReads reads,
-        TransactionWrites writes)
+        StatementView view,
+        VisibleWrites visible,
+        StatementLocks locking,
+        StatementReads reads,
+        StatementWrites writes)
         implements ConstraintAccess {
     @Override
     public <T extends @Nullable Object> T atLatest(Supplier<T> check) {
         parts.lifetime().checkWritable();
-        Snapshots snapshots = parts.snapshots();
-        MutationBuffer buffer = parts.buffer();
-        int hidden = buffer.hiddenFrom();
-        buffer.hideNothing();
-        try {
-            for (Timestamp least = parts.locks().latestForUpdate(); ; least = Timestamp.MAX) {
-                StatementView.Snapshot latest = snapshots.forCheck(least);
-                try {
-                    return snapshots.at(latest, check);
-                } catch (QuorateException error) {
-                    if (error.code() != ErrorCode.NEWER_ROW) {
-                        throw error;
-                    }
+        for (Timestamp least = parts.locks().latestForUpdate(); ; least = Timestamp.MAX) {
+            Snapshot latest = view.forCheck(least);
+            try {
+                return view.at(latest, () -> visible.showingAll(check));
+            } catch (QuorateException error) {
+                if (error.code() != ErrorCode.NEWER_ROW) {
+                    throw error;
                 }
-                Cancellation.check();
             }
-        } finally {
-            buffer.hideSince(hidden);
+            Cancellation.check();
         }
     }
 
     @Override
     public void guard(List<ByteSlice> keys, RowLock mode) {
         TransactionLocks locks = parts.locks();
-        Timestamp read = parts.snapshots().timestamp();
-        if (!locking.isPessimistic()) {
+        Timestamp read = view.timestamp();
+        if (!parts.isPessimistic()) {
             keys.forEach(key -> locks.note(key, mode, read));
             return;
         }
@@ -73,7 +68,7 @@ record ConstraintReads(
                                 !parts.buffer().has(key) && !locking.covers(key, RowLock.SHARE))
                         .toList();
         if (!open.isEmpty()) {
-            parts.locks().awaitWriters(open, parts.snapshots().timestamp());
+            parts.locks().awaitWriters(open, view.timestamp());
         }
     }
 
@@ -93,9 +88,7 @@ record ConstraintReads(
 
     @Override
     public @Nullable ByteSlice getNewest(ByteSlice key) {
-        return parts.snapshots()
-                .<@Nullable ByteSlice>at(
-                        parts.snapshots().forCheck(Timestamp.MAX), () -> reads.get(key));
+        return view.<@Nullable ByteSlice>at(view.forCheck(Timestamp.MAX), () -> reads.get(key));
     }
 
     @Override
@@ -105,7 +98,7 @@ record ConstraintReads(
 
     @Override
     public void requireUnchanged(ByteSlice key) {
-        if (!locking.isPessimistic()
+        if (!parts.isPessimistic()
                 && parts.snapshots().hasNestedSnapshots()
                 && !Objects.equals(reads.get(key), getNewest(key))) {
             throw Conflicts.newerRow(true);
@@ -114,7 +107,7 @@ record ConstraintReads(
 
     @Override
     public UpsertLocks upsertLocks(boolean updates) {
-        return new UpsertLocking(parts, locking, this, updates);
+        return new UpsertLocking(parts, view, locking, this, updates);
     }
 
     @Override

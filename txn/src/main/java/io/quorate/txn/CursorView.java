@@ -5,13 +5,15 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RowLock;
+import io.quorate.txn.Snapshots.Snapshot;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction.LatestRow;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.buffer.VisibleWrites;
 import io.quorate.txn.buffer.WriteHorizon;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.TxnStatement;
 import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.read.MovedRows;
 import java.util.List;
@@ -19,49 +21,53 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// What a cursor reads after its statement has ended: that statement's snapshot, and the writes up to then.
-final class CursorView implements InternalTransaction.InternalView {
+final class CursorView implements TxnStatement.InternalView {
     private final Isolation isolation;
-    private final Snapshots snapshots;
+    private final StatementStack statements;
+    private final PercolatorStatement statement;
+    private final StatementView view;
+    private final VisibleWrites visible;
     private final MutationBuffer buffer;
     private final TransactionLocks locks;
-    private final TransactionReads reads;
-    private final RowLocking locking;
+
     private final BooleanSupplier isPlanValid;
     private final WriteHorizon horizon;
     private final int hiddenAtStart;
-    private StatementView.Snapshot snapshot;
+    private Snapshot snapshot;
     private final MovedRows moved;
 
     /// Null while the view has its first snapshot.
     private MovedRows.@Nullable Window window;
 
     CursorView(
-            TransactionParts parts,
-            TransactionReads reads,
-            RowLocking locking,
+            PercolatorTransaction transaction,
+            PercolatorStatement statement,
             BooleanSupplier isPlanValid) {
+        TransactionParts parts = transaction.parts();
         this.isolation = parts.options().isolation();
-        this.snapshots = parts.snapshots();
+        this.statements = transaction.statements();
+        this.statement = statement;
+        this.view = statement.snapshotView();
+        this.visible = statement.visibleWrites();
         this.buffer = parts.buffer();
         this.locks = parts.locks();
         this.isPlanValid = isPlanValid;
-        this.reads = reads;
-        this.locking = locking;
-        this.snapshot = snapshots.snapshot();
-        this.moved = new MovedRows(snapshot.timestamp(), snapshots::unvalidatedReader);
+
+        this.snapshot = view.snapshot();
+        this.moved = new MovedRows(snapshot.timestamp(), parts.snapshots()::unvalidatedReader);
         this.horizon = buffer.horizon();
-        this.hiddenAtStart = buffer.hiddenFrom();
+        this.hiddenAtStart = visible.hiddenFrom();
     }
 
     @Override
     public void read(Runnable action) {
-        int hidden = buffer.hiddenFrom();
-        buffer.hideSince(Math.min(hiddenAtStart, horizon.mark()));
-        try {
-            snapshots.runAt(snapshot, action);
-        } finally {
-            buffer.hideSince(hidden);
-        }
+        visible.forgetNested();
+        visible.<@Nullable Void>before(
+                Math.min(hiddenAtStart, horizon.mark()),
+                () -> {
+                    view.runAt(snapshot, () -> statements.resume(statement, action));
+                    return null;
+                });
     }
 
     @Override
@@ -79,7 +85,7 @@ final class CursorView implements InternalTransaction.InternalView {
         while (true) {
             boolean refreshes = refresh;
             try {
-                return snapshots.<@Nullable LatestRow>at(
+                return view.<@Nullable LatestRow>at(
                         snapshot, () -> tryLock(key, mode, wait, refreshes));
             } catch (QuorateException error) {
                 if (error.code() != ErrorCode.NEWER_ROW) {
@@ -94,13 +100,13 @@ final class CursorView implements InternalTransaction.InternalView {
     /// @param refresh whether to lock at a new snapshot instead of the cursor's
     private @Nullable LatestRow tryLock(
             ByteSlice key, RowLock mode, WaitPolicy wait, boolean refresh) {
-        ByteSlice seen = refresh ? reads.get(key) : null;
+        ByteSlice seen = refresh ? statement.get(key) : null;
         if (refresh) {
-            snapshots.renew();
+            view.renew();
         }
-        LockedRow row = locking.lock(List.of(key), mode, wait).getFirst();
+        LockedRow row = statement.lock(List.of(key), mode, wait).getFirst();
         ByteSlice value =
-                mode == RowLock.KEY_SHARE && row.value() != null ? reads.get(key) : row.value();
+                mode == RowLock.KEY_SHARE && row.value() != null ? statement.get(key) : row.value();
         if (!row.skipped() && value == null) {
             moved.noteGone(key);
         }
@@ -114,9 +120,9 @@ final class CursorView implements InternalTransaction.InternalView {
         if (moved.isEmpty() || isolation != Isolation.READ_COMMITTED) {
             return false;
         }
-        snapshots.renew();
-        window = moved.next(snapshot.timestamp(), snapshots.timestamp());
-        snapshot = snapshots.choose(window.after());
+        view.renew();
+        window = moved.next(snapshot.timestamp(), view.timestamp());
+        snapshot = view.choose(window.after());
         if (!isPlanValid.getAsBoolean()) {
             throw Conflicts.newerRow(false);
         }

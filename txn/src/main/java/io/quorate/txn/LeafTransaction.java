@@ -58,7 +58,7 @@ final class LeafTransaction implements LeafTransactions.Leaf {
             transaction.rollback();
             throw refused;
         }
-        transaction.markStatement();
+        PercolatorStatement first = transaction.statements().replace();
         Timestamp start = seed.start();
         sharesStart = start != null;
         if (start != null) {
@@ -68,7 +68,8 @@ final class LeafTransaction implements LeafTransactions.Leaf {
                             services.env().clock().nanos() - seed.ageMillis() * NANOS_PER_MILLI);
         }
         if (shared != null) {
-            parts.snapshots().share(shared);
+            first.snapshotView().choose(shared);
+            parts.snapshots().share();
         }
         lookups = seed.isPartial() ? ReadSet.uncounted() : null;
         if (lookups != null) {

@@ -13,13 +13,14 @@ import io.quorate.region.api.RowLock;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.OracleContact;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager.Outcome;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.collect.RunningTransactions;
+import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions;
+import io.quorate.txn.internal.LeafTransactions.Receipt;
 import io.quorate.txn.leaf.ReceiptSlots;
 import io.quorate.txn.leaf.Seed;
 import java.util.List;
@@ -51,12 +52,12 @@ final class Leaves implements LeafTransactions {
     }
 
     @Override
-    public Fork fork(Transaction root, List<KeyRange> ranges, boolean hasSiblings) {
-        return new RootFork(services, ((PercolatorTransaction) root).parts(), ranges, hasSiblings);
+    public Fork fork(InternalTransaction root, List<KeyRange> ranges, boolean hasSiblings) {
+        return new RootFork(services, (PercolatorTransaction) root, ranges, hasSiblings);
     }
 
     @Override
-    public boolean hasPrimary(Transaction root) {
+    public boolean hasPrimary(InternalTransaction root) {
         return root.isOptimistic()
                 || ((PercolatorTransaction) root).parts().locks().primary() != null;
     }
@@ -91,7 +92,9 @@ final class Leaves implements LeafTransactions {
         if (!transaction.isOptimistic()) {
             try {
                 // The first lock is the primary.
-                transaction.lock(List.of(receipt.key()), RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
+                transaction
+                        .statement()
+                        .lock(List.of(receipt.key()), RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
             } catch (RuntimeException refused) {
                 transaction.rollback();
                 throw refused;

@@ -4,40 +4,25 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Demotion;
 import io.quorate.region.api.KeyRange;
-import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.Transaction.LockedRow;
-import io.quorate.txn.api.Transaction.Program;
-import io.quorate.txn.api.Transaction.ProgramCursor;
-import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.api.TransactionOptions;
-import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.buffer.MutationBuffer;
-import io.quorate.txn.buffer.NestedWrites;
 import io.quorate.txn.buffer.SpillFile;
-import io.quorate.txn.call.ValueBudget;
-import io.quorate.txn.internal.ConstraintAccess;
 import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.InternalTransaction.Nesting;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
-import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.lock.LockedValues;
 import io.quorate.txn.read.ReadSet;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BinaryOperator;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction as its session uses it. This class keeps the boundaries of statements and savepoints, and hands the
-/// rest to its parts: [TransactionLifetime], [Snapshots], [TransactionReads], [RowLocking], [TransactionWrites] and
-/// [TransactionEnd]. Each of them uses only those named before it.
+/// A transaction as its session uses it. It keeps what outlasts a statement ([TransactionParts]) and the savepoints. A
+/// [PercolatorStatement] reads, locks and writes, and [TransactionEnd] commits.
 final class PercolatorTransaction implements InternalTransaction {
     private static final TransactionOptions READ_ONLY =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, true, true, 0);
@@ -51,23 +36,13 @@ final class PercolatorTransaction implements InternalTransaction {
     private final MutationBuffer buffer;
     private final TransactionLocks locks;
     private final Snapshots snapshots;
-    private final TransactionReads reads;
-    private final RowLocking locking;
-    private final TransactionWrites writes;
+    private final ReadValidation validation;
+    private final StatementStack statements;
     private final TransactionEnd end;
     private final List<Savepoint> savepoints = new ArrayList<>(0);
 
-    /// Where the running statement's writes begin in the buffer.
-    private int statementMark;
-
-    /// What statements inside the running one wrote; null for nothing.
-    private @Nullable NestedWrites nestedWrites;
-
     /// What [#start] returns if the true start is a spare timestamp, which may precede earlier transactions of the session.
     private @Nullable Timestamp shownStart;
-
-    /// See [#setPlanCheck].
-    private BooleanSupplier isPlanValid = () -> true;
 
     private record Savepoint(int writes, TransactionLocks.Mark locks) {}
 
@@ -87,16 +62,21 @@ final class PercolatorTransaction implements InternalTransaction {
                         services.memory(),
                         maySpill ? () -> new SpillFile(services.env().disk(), start()) : null);
         locks = new TransactionLocks(services, options, buffer, lifetime::age);
-        snapshots = new Snapshots(services, options.isolation(), lifetime, readSet);
-        reads = new TransactionReads(services, lifetime, snapshots, buffer, readSet);
-        locking = new RowLocking(services, options, lifetime, snapshots, buffer, locks, reads);
-        writes =
-                new TransactionWrites(
-                        services, options, lifetime, snapshots, buffer, locks, locking);
-        end =
-                new TransactionEnd(
-                        services, options, lifetime, snapshots, buffer, locks, reads, writes);
-        parts = new TransactionParts(options, lifetime, snapshots, buffer, locks, readSet);
+        snapshots = new Snapshots(services, lifetime, readSet);
+        validation = new ReadValidation(services, lifetime, snapshots, buffer, readSet);
+        parts =
+                new TransactionParts(
+                        services,
+                        options,
+                        lifetime,
+                        snapshots,
+                        buffer,
+                        locks,
+                        new LockedValues(services.env().clock()),
+                        validation,
+                        readSet);
+        statements = new StatementStack(parts, new PercolatorStatement(this, parts));
+        end = new TransactionEnd(parts, statements);
     }
 
     /// For a [LeafTransaction]. It shares its start with its root, and so could not name a file.
@@ -112,7 +92,7 @@ final class PercolatorTransaction implements InternalTransaction {
         PercolatorTransaction transaction = new PercolatorTransaction(services, options);
         transaction.lifetime.startAt(receipt.start());
         transaction.lifetime.importSnapshot(now);
-        transaction.snapshots.choose(now);
+        transaction.statement().snapshotView().choose(now);
         transaction.locks.fixTimeout(LeafTransaction.WAIT_MILLIS_MAX);
         transaction.shownStart = now;
         return transaction;
@@ -130,7 +110,7 @@ final class PercolatorTransaction implements InternalTransaction {
     /// One that reads at a given timestamp; it draws none, and does not hold garbage collection back.
     static PercolatorTransaction at(Timestamp snapshot, Services services) {
         PercolatorTransaction reading = new PercolatorTransaction(services, READ_ONLY);
-        reading.snapshots.choose(snapshot);
+        reading.statement().snapshotView().choose(snapshot);
         return reading;
     }
 
@@ -154,148 +134,47 @@ final class PercolatorTransaction implements InternalTransaction {
 
     // Statements and savepoints.
 
+    StatementStack statements() {
+        return statements;
+    }
+
     @Override
-    public void beginStatement() {
+    public PercolatorStatement statement() {
+        return statements.running();
+    }
+
+    @Override
+    public PercolatorStatement beginStatement() {
         lifetime.checkRunning();
         if (locks.primary() != null) {
             Demotion.exempt(locks);
         }
-        locking.discardDeferred();
-        markStatement();
-        isPlanValid = () -> true;
-        reads.dropPrefetched();
-        snapshots.renew();
-    }
-
-    /// The writes so far belong to earlier statements.
-    void markStatement() {
-        statementMark = buffer.mark();
-        writes.setBlind(false);
-        nestedWrites = null;
-        buffer.hideNothing();
+        PercolatorStatement next = statements.replace();
+        next.snapshotView().renew();
+        return next;
     }
 
     @Override
     public void restartStatement() {
-        lifetime.checkRunning();
-        locking.discardDeferred();
-        buffer.rollbackTo(statementMark);
-        markStatement();
-        snapshots.renew();
+        restartFrom(statement().visibleWrites().start());
     }
 
     @Override
     public Runnable restartPoint() {
         int mark = buffer.mark();
-        return () -> {
-            statementMark = mark;
-            restartStatement();
-        };
+        return () -> restartFrom(mark);
     }
 
-    @Override
-    public void runRestartable(int attempt, Runnable statement) {
-        StatementRuns runs = locks.runs();
-        BooleanSupplier isValid = isPlanValid;
-        snapshots.runChecked(
-                () -> {
-                    if (!isValid.getAsBoolean()) {
-                        // A function's exception handler may catch the error.
-                        runs.markStale();
-                        throw Conflicts.newerRow(true);
-                    }
-                },
-                () -> runs.run(attempt, locks.table().mark(), statement));
-    }
-
-    @Override
-    public void acceptRecentSnapshot(boolean isFresh) {
-        snapshots.acceptRecent(isFresh);
-    }
-
-    @Override
-    public void setPlanCheck(BooleanSupplier isValid) {
-        isPlanValid = isValid;
-    }
-
-    @Override
-    public boolean mayLeaveOut(ByteSlice key, RowLock mode) {
-        return locks.runs().keepsToLocked() && !locks.holds(key, mode);
-    }
-
-    @Override
-    public void endStatement() {
+    private void restartFrom(int mark) {
         lifetime.checkRunning();
-        // Keys that were computed from outdated rows are not worth a lock.
-        locks.runs().requireCurrent();
-        constraints().runCheck(locking::takeDeferred);
+        buffer.rollbackTo(mark);
+        beginStatement();
     }
 
     @Override
-    public <T> T beforeStatement(Supplier<T> read) {
-        int hidden = buffer.hiddenFrom();
-        buffer.hideSince(statementMark);
-        try {
-            return read.get();
-        } finally {
-            buffer.hideSince(hidden);
-        }
-    }
-
-    @Override
-    public Runnable suspendStatement(Nesting nesting) {
+    public Runnable nest(Nesting nesting) {
         lifetime.checkRunning();
-        int mark = statementMark;
-        int hidden = buffer.hiddenFrom();
-        int entered = buffer.mark();
-        NestedWrites earlier = nestedWrites;
-        BooleanSupplier ownPlan = isPlanValid;
-        snapshots.refuseRecent();
-        Runnable resumeView = nesting == Nesting.SAME_VIEW ? () -> {} : snapshots.suspend();
-        boolean wasBlind = writes.isBlind();
-        Runnable resumeLocking = locking.suspend();
-        Runnable resumeReads = reads.suspend();
-        Runnable resumeRuns = locks.suspendRuns();
-        if (nesting == Nesting.SAME_VIEW) {
-            buffer.hideSince(Math.min(hidden, mark));
-            nestedWrites = null;
-        } else {
-            markStatement();
-        }
-        return () -> {
-            resumeRuns.run();
-            resumeReads.run();
-            resumeLocking.run();
-            writes.setBlind(wasBlind);
-            resumeView.run();
-            isPlanValid = ownPlan;
-            statementMark = mark;
-            nestedWrites = earlier;
-            buffer.hideSince(hidden);
-            noteNestedWrites(entered, nesting == Nesting.OWN_VIEWS_HIDDEN);
-        };
-    }
-
-    private void noteNestedWrites(int from, boolean hides) {
-        if (buffer.mark() <= from) {
-            return;
-        }
-        NestedWrites all = nestedWrites == null ? new NestedWrites() : nestedWrites;
-        all.add(from, buffer.mark());
-        nestedWrites = all;
-        if (hides && all.covers(statementMark, buffer.mark())) {
-            buffer.hideSince(Math.min(buffer.hiddenFrom(), statementMark));
-        }
-    }
-
-    @Override
-    public void showNestedWrites() {
-        buffer.hideNothing();
-    }
-
-    @Override
-    public boolean isWrittenByNested(ByteSlice key) {
-        return nestedWrites != null && buffer.isWrittenIn(key, nestedWrites);
+        return statements.nest(nesting);
     }
 
     @Override
@@ -323,12 +202,11 @@ final class PercolatorTransaction implements InternalTransaction {
     @Override
     public void rollbackTo(int savepoint) {
         lifetime.checkRunning();
-        locking.discardDeferred();
         Savepoint target = savepoints.get(savepoint);
         savepoints.subList(savepoint + 1, savepoints.size()).clear();
         buffer.rollbackTo(target.writes());
-        statementMark = Math.min(statementMark, target.writes());
-        locks.rollbackTo(target.locks(), startedAt(), reads::countUnlocked);
+        statement().noteRollback();
+        locks.rollbackTo(target.locks(), startedAt(), validation::countUnlocked);
     }
 
     // Timestamps.
@@ -344,11 +222,6 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
-    public Timestamp readTimestamp() {
-        return snapshots.timestamp();
-    }
-
-    @Override
     public void dependOn(Timestamp commit) {
         Timestamp started = startedAt();
         if (started != null && commit.isAfter(started)) {
@@ -356,7 +229,7 @@ final class PercolatorTransaction implements InternalTransaction {
         }
     }
 
-    // Reading.
+    // Reads.
 
     @Override
     public void setFollowerReads(boolean allowed) {
@@ -364,103 +237,13 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
-    public @Nullable ByteSlice get(ByteSlice key) {
-        if (nestedWrites != null) {
-            buffer.markRead(key, nestedWrites);
-        }
-        return reads.get(key);
-    }
-
-    @Override
-    public boolean prefetchNewest(ByteSlice key) {
-        lifetime.checkRunning();
-        return snapshots.chooseNewest(key, buffer.get(key) != null);
-    }
-
-    @Override
-    public boolean prefetchLocked(ByteSlice key, RowLock mode) {
-        return locking.prefetchLocked(key, mode);
-    }
-
-    @Override
-    public Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys) {
-        return reads.getAll(keys, ValueBudget.unlimited());
-    }
-
-    @Override
-    public @Nullable Map<ByteSlice, ByteSlice> tryGetAll(List<ByteSlice> keys, long bytesMax) {
-        ValueBudget budget = ValueBudget.stopping(bytesMax);
-        Map<ByteSlice, ByteSlice> values = reads.getAll(keys, budget);
-        return budget.isStopped() ? null : values;
-    }
-
-    @Override
-    public List<@Nullable List<KeyValue>> scanEach(List<KeyRange> ranges, int rowsMax) {
-        lifetime.checkRunning();
-        return ranges.stream().anyMatch(buffer::hasWritesIn)
-                ? InternalTransaction.super.scanEach(ranges, rowsMax)
-                : snapshots.reader().scanEach(ranges, rowsMax);
-    }
-
-    @Override
-    public List<List<KeyValue>> scanFronts(List<KeyRange> ranges, int rows) {
-        lifetime.checkRunning();
-        return ranges.stream().anyMatch(buffer::hasWritesIn)
-                ? InternalTransaction.super.scanFronts(ranges, rows)
-                : snapshots.reader().scanFronts(ranges, rows, ValueBudget.unlimited());
-    }
-
-    @Override
-    public @Nullable List<KeyValue> prefetch(List<ByteSlice> keys) {
-        return reads.prefetch(keys);
-    }
-
-    @Override
-    public List<@Nullable List<KeyValue>> prefetchEach(List<KeyRange> ranges, int rowsMax) {
-        return reads.prefetchEach(ranges, rowsMax);
-    }
-
-    @Override
-    public void dropPrefetched() {
-        reads.dropPrefetched();
-    }
-
-    @Override
-    public @Nullable List<@Nullable ByteSlice> tryGetEach(List<ByteSlice> keys, long bytesMax) {
-        ValueBudget budget = ValueBudget.stopping(bytesMax);
-        List<@Nullable ByteSlice> values = reads.getEach(keys, budget);
-        return budget.isStopped() ? null : values;
-    }
-
-    @Override
-    public List<RowCursor> scanAll(
-            List<KeyRange> ranges, boolean reverse, int expectedRows, int frontRows) {
-        return reads.scanAll(ranges, reverse, expectedRows, frontRows);
-    }
-
-    @Override
-    public List<RowCursor> scanAllBackward(List<KeyRange> ranges, int rows) {
-        return reads.scanAllBackward(ranges, rows);
-    }
-
-    @Override
-    public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
-        return reads.scan(range, reverse, expectedRows);
-    }
-
-    @Override
-    public @Nullable ProgramCursor run(List<KeyRange> ranges, Program program) {
-        return reads.run(ranges, program);
-    }
-
-    @Override
     public void countAsRead(KeyRange range) {
-        reads.countAsRead(range);
+        validation.countAsRead(range);
     }
 
     @Override
     public void excludeFromValidation(KeyRange range) {
-        reads.excludeFromValidation(range);
+        validation.excludeFromValidation(range);
     }
 
     @Override
@@ -468,13 +251,7 @@ final class PercolatorTransaction implements InternalTransaction {
         return snapshots.keysRead();
     }
 
-    @Override
-    public InternalView view() {
-        lifetime.checkRunning();
-        return new CursorView(parts, reads, locking, isPlanValid);
-    }
-
-    // Locking.
+    // Locks and writes.
 
     @Override
     public void setLockTimeout(long millis) {
@@ -482,97 +259,13 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
-    public void waitOnBehalfOf(Transaction parent) {
-        // Without locks it is in no cycle, and its snapshot must not be drawn early.
-        locks.waitAs(parent.hasTouched(KeyRange.ALL) ? parent.start() : null);
-    }
-
-    @Override
     public boolean isOptimistic() {
-        return !locking.isPessimistic();
-    }
-
-    @Override
-    public List<LockedRow> lock(List<ByteSlice> keys, WaitPolicy wait) {
-        List<LockedRow> rows = lock(keys, RowLock.UPDATE, wait);
-        locks.keep();
-        return rows;
-    }
-
-    @Override
-    public List<LockedRow> lock(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
-        return locking.lock(keys, mode, wait);
-    }
-
-    @Override
-    public BitSet lockInOrder(List<ByteSlice> keys, RowLock mode) {
-        return locking.lockInOrder(keys, mode);
-    }
-
-    @Override
-    public @Nullable ByteSlice lockNewest(ByteSlice key) {
-        return lockNewest(key, RowLock.UPDATE);
-    }
-
-    @Override
-    public @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode) {
-        return locking.lockNewest(key, mode);
-    }
-
-    @Override
-    public void changesKeyOf(ByteSlice key) {
-        locking.changesKeyOf(key);
-    }
-
-    @Override
-    public ConstraintAccess constraints() {
-        return new ConstraintReads(parts, locking, reads, writes);
-    }
-
-    // Writing.
-
-    @Override
-    public void put(ByteSlice key, ByteSlice value) {
-        requireOwnVersionRead(key);
-        showNestedWrites();
-        writes.put(key, value);
-    }
-
-    @Override
-    public void delete(ByteSlice key) {
-        requireOwnVersionRead(key);
-        showNestedWrites();
-        writes.delete(key);
-    }
-
-    /// The statement's view lacks the versions that its functions and triggers write. It may replace one only after [#get].
-    private void requireOwnVersionRead(ByteSlice key) {
-        if (nestedWrites != null && buffer.isUnreadIn(key, nestedWrites)) {
-            throw Conflicts.changedByNested();
-        }
-    }
-
-    @Override
-    public void overwrite(ByteSlice key, @Nullable ByteSlice value, Timestamp readAt) {
-        showNestedWrites();
-        writes.overwrite(key, value, readAt);
-    }
-
-    @Override
-    public void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey) {
-        showNestedWrites();
-        writes.writeWithRow(key, value, rowKey);
-    }
-
-    @Override
-    public void insert(ByteSlice key, ByteSlice value, DuplicateError duplicate) {
-        showNestedWrites();
-        writes.insert(key, value, duplicate);
+        return !parts.isPessimistic();
     }
 
     @Override
     public boolean hasReadPastStart() {
-        Timestamp snapshot = snapshots.timestampIfChosen();
+        Timestamp snapshot = statement().snapshotView().timestampIfChosen();
         Timestamp written = Timestamp.max(locks.latestForUpdate(), buffer.latestFloor());
         return lifetime.hasStarted()
                 && (snapshot == null ? written : Timestamp.max(snapshot, written)).isAfter(start());
@@ -594,22 +287,12 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
-    public boolean isRunStale() {
-        return locks.runs().isStale();
-    }
-
-    @Override
-    public void checkInserts() {
-        writes.checkInsertsSince(statementMark);
-    }
-
-    @Override
     public void checkLocks() {
         // A leaf's failed statement runs again in its root.
         if (!lifetime.hasEnded() && !locks.table().isBorrowed()) {
             locks.verify();
             if (isOptimistic() && !hasWrites()) {
-                locking.verifyNoted();
+                validation.verifyNoted(locks.notedByLock());
             }
         }
     }

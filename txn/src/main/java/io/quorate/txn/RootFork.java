@@ -48,15 +48,19 @@ final class RootFork implements LeafTransactions.Fork {
     /// The start that a leaf drew, which its locks carry even if it is discarded.
     private @Nullable Timestamp drawnStart;
 
-    RootFork(Services services, TransactionParts root, List<KeyRange> ranges, boolean hasSiblings) {
+    RootFork(
+            Services services,
+            PercolatorTransaction transaction,
+            List<KeyRange> ranges,
+            boolean hasSiblings) {
         this.services = services;
-        this.root = root;
+        root = transaction.parts();
         this.ranges = ranges;
         buffer = root.buffer();
         table = root.locks().table();
         TransactionLifetime lifetime = root.lifetime();
         lifetime.checkRunning();
-        Timestamp shared = hasSiblings ? root.snapshots().timestamp() : null;
+        Timestamp shared = hasSiblings ? transaction.statement().readTimestamp() : null;
         forkedNanos = services.env().clock().nanos();
         writesEnd = buffer.mark();
         locksEnd = table.mark();

@@ -45,29 +45,21 @@ final class TransactionEnd {
     private final Snapshots snapshots;
     private final MutationBuffer buffer;
     private final TransactionLocks locks;
-    private final TransactionReads reads;
-    private final TransactionWrites writes;
+    private final ReadValidation validation;
+    private final StatementStack statements;
 
     /// The primary key of a forwarded statement's commit, and what its lock carries. Null in any other transaction.
     private @Nullable KeyValue receipt;
 
-    TransactionEnd(
-            Services services,
-            TransactionOptions options,
-            TransactionLifetime lifetime,
-            Snapshots snapshots,
-            MutationBuffer buffer,
-            TransactionLocks locks,
-            TransactionReads reads,
-            TransactionWrites writes) {
-        this.services = services;
-        this.options = options;
-        this.lifetime = lifetime;
-        this.snapshots = snapshots;
-        this.buffer = buffer;
-        this.locks = locks;
-        this.reads = reads;
-        this.writes = writes;
+    TransactionEnd(TransactionParts parts, StatementStack statements) {
+        this.statements = statements;
+        services = parts.services();
+        options = parts.options();
+        lifetime = parts.lifetime();
+        snapshots = parts.snapshots();
+        buffer = parts.buffer();
+        locks = parts.locks();
+        validation = parts.validation();
     }
 
     /// Makes a key the primary, and has the commit store a value with its lock. A pessimistic transaction has locked it first.
@@ -133,7 +125,8 @@ final class TransactionEnd {
         } finally {
             locks.unregister();
             buffer.release();
-            reads.release();
+            statements.running().dropPrefetched();
+            validation.release();
             lifetime.releaseHolds();
         }
     }
@@ -141,7 +134,7 @@ final class TransactionEnd {
     /// Whether a deadlock's victim may send the same writes again. Its statement cannot run again, and each write keeps its floor.
     private boolean mayCommitAgain(CommitPlan plan, CommitOutcome outcome) {
         return plan.optimistic()
-                && writes.isBlind()
+                && statements.running().insertsBlindly()
                 && outcome
                         instanceof CommitOutcome.Aborted(AbortReason.Failed(QuorateException error))
                 && error.code() == ErrorCode.DEADLOCK_DETECTED;
@@ -155,7 +148,8 @@ final class TransactionEnd {
             if (lifetime.hasStarted()) {
                 locks.giveBackAll(lifetime.start());
             }
-            reads.release();
+            statements.running().dropPrefetched();
+            validation.release();
             lifetime.releaseHolds();
         }
     }
@@ -172,7 +166,7 @@ final class TransactionEnd {
             written = written.only(primary);
         }
         List<KeyRange> unprotected =
-                reads.toValidate(key -> buffer.has(key) || locks.protectsValue(key));
+                validation.toValidate(key -> buffer.has(key) || locks.protectsValue(key));
         TransactionAge running = lifetime.age();
         boolean needsFresh = unprotected.isEmpty() && needsFreshTimestamp();
         boolean regionDraws = needsFresh && mayRegionDraw();
@@ -227,8 +221,7 @@ final class TransactionEnd {
     /// its writes without the versions that they were computed from.
     private Timestamp latestObserved() {
         Timestamp latest = Timestamp.max(lifetime.start(), snapshots.latestRead());
-        return Timestamp.max(
-                Timestamp.max(latest, writes.readElsewhere()), locks.latestForUpdate());
+        return Timestamp.max(latest, locks.latestForUpdate());
     }
 
     private QuorateException errorOf(AbortReason reason, CommitPlan plan) {
@@ -242,14 +235,16 @@ final class TransactionEnd {
             case AbortReason.Exists(ByteSlice key) -> {
                 AbortReason conflict =
                         new DuplicateCheck(services, snapshots, locks, plan).conflictBehind(key);
-                yield conflict == null ? reads.duplicateOf(key, rerun) : errorOf(conflict, plan);
+                yield conflict == null
+                        ? validation.duplicateOf(key, rerun)
+                        : errorOf(conflict, plan);
             }
             case AbortReason.RolledBack(String why) -> Conflicts.rolledBack(why, rerun);
             case AbortReason.SchemaChanged() ->
                     Conflicts.rolledBack("a table it uses was altered meanwhile", false);
             case AbortReason.Failed(QuorateException error) ->
                     plan.optimistic()
-                                    && !writes.isBlind()
+                                    && !statements.running().insertsBlindly()
                                     && error.code() == ErrorCode.DEADLOCK_DETECTED
                             ? Conflicts.rolledBack(error.message(), rerun)
                             : error;

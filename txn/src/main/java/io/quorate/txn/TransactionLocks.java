@@ -54,7 +54,6 @@ final class TransactionLocks {
     private final boolean rerunHelps;
     private final LockTable table = new LockTable();
     private final LockLog noted = new LockLog();
-    private StatementRuns runs = new StatementRuns();
 
     private long timeoutMillis;
 
@@ -87,17 +86,6 @@ final class TransactionLocks {
         this.age = age;
         this.rerunHelps = options.isolation() == Isolation.READ_COMMITTED;
         this.timeoutMillis = options.lockTimeoutMillis();
-    }
-
-    StatementRuns runs() {
-        return runs;
-    }
-
-    /// Gives nested statements runs of their own; the result ends that.
-    Runnable suspendRuns() {
-        StatementRuns suspended = runs;
-        runs = new StatementRuns();
-        return () -> runs = suspended;
     }
 
     long timeoutMillis() {
@@ -235,23 +223,29 @@ final class TransactionLocks {
     ///
     /// @param inOrder whether no key is locked before the earlier ones, not even for a moment
     SortedMap<ByteSlice, LockedRow> takeRows(
-            Collection<ByteSlice> keys, HeldLock wanted, WaitPolicy wait, boolean inOrder) {
+            RestartableRun run,
+            Collection<ByteSlice> keys,
+            HeldLock wanted,
+            WaitPolicy wait,
+            boolean inOrder) {
         OnNewer onRerun = wait == WaitPolicy.SKIP_LOCKED ? OnNewer.SKIP : OnNewer.LOCK_EVERY_ROW;
-        return take(keys, wanted, onRerun, wait, inOrder, null);
+        return take(run, keys, wanted, onRerun, wait, inOrder, null);
     }
 
     /// As [#takeRows], for keys that the statement needs with or without a row. From its second run on it locks all of them.
     ///
     /// @param duplicate the error for a key that exists; null where keys may exist
     void takeKeys(
+            RestartableRun run,
             Collection<ByteSlice> keys,
             HeldLock wanted,
             WaitPolicy wait,
             @Nullable Function<ByteSlice, QuorateException> duplicate) {
-        take(keys, wanted, OnNewer.LOCK_ALL, wait, false, duplicate);
+        take(run, keys, wanted, OnNewer.LOCK_ALL, wait, false, duplicate);
     }
 
     private SortedMap<ByteSlice, LockedRow> take(
+            RestartableRun run,
             Collection<ByteSlice> keys,
             HeldLock wanted,
             OnNewer onRerun,
@@ -259,10 +253,11 @@ final class TransactionLocks {
             boolean inOrder,
             @Nullable Function<ByteSlice, QuorateException> duplicate) {
         keys.forEach(buffer::countLock);
-        OnNewer onNewer = !rerunHelps ? OnNewer.FAIL : runs.isRerun() ? onRerun : OnNewer.LOCK_ROWS;
+        OnNewer onNewer = !rerunHelps ? OnNewer.FAIL : run.isRerun() ? onRerun : OnNewer.LOCK_ROWS;
         if (keys.size() == 1) {
             ByteSlice key = keys.iterator().next();
             return rowsOf(
+                    run,
                     send(
                             List.of(key),
                             wanted,
@@ -284,7 +279,7 @@ final class TransactionLocks {
                                     wait,
                                     isOrdered,
                                     duplicate);
-                    rows.putAll(rowsOf(result));
+                    rows.putAll(rowsOf(run, result));
                 };
         Runnable atOnce = () -> byLock(keys).values().forEach(some -> request.accept(some, false));
         if (wait != WaitPolicy.WAIT || isTentative) {
@@ -297,8 +292,9 @@ final class TransactionLocks {
     }
 
     /// Reports a request's result to the run, and returns the rows that the run may use.
-    private SortedMap<ByteSlice, LockedRow> rowsOf(PessimisticLocker.Result result) {
-        runs.locked(result);
+    private static SortedMap<ByteSlice, LockedRow> rowsOf(
+            RestartableRun run, PessimisticLocker.Result result) {
+        run.locked(result);
         return result.metNewer() ? new TreeMap<>() : result.rows();
     }
 
@@ -334,15 +330,15 @@ final class TransactionLocks {
     }
 
     /// Whether the key's lock, or its last upgrade, is from the statement's current run and may be released.
-    boolean isTakenByRun(ByteSlice key) {
+    boolean isTakenByRun(RestartableRun run, ByteSlice key) {
         return table.get(key) != null
                 && table.positionOf(key) >= kept.held()
-                && runs.hasTaken(table.positionOf(key));
+                && run.hasTaken(table.positionOf(key));
     }
 
     /// Upgrades a lock of the current run without holding it during the wait, since a holder of KEY SHARE may still update
     /// the row. Releases it and all later locks, and takes them again at their timestamps. A commit in between is a conflict.
-    void retakeForUpdate(ByteSlice key) {
+    void retakeForUpdate(RestartableRun run, ByteSlice key) {
         Mark from = new Mark(table.positionOf(key), noted.mark(), buffer.lockBytes());
         LockLog released = new LockLog();
         for (int position = from.held(); position < table.mark(); position++) {
@@ -362,7 +358,7 @@ final class TransactionLocks {
                     && released.entryAt(next).lock().equals(lock)) {
                 keys.add(released.entryAt(next++).key());
             }
-            takeKeys(keys, lock, WaitPolicy.WAIT, null);
+            takeKeys(run, keys, lock, WaitPolicy.WAIT, null);
             buffer.uncountLocks(from.bytes());
         }
     }

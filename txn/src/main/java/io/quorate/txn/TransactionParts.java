@@ -1,17 +1,27 @@
 package io.quorate.txn;
 
+import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.lock.LockedValues;
 import io.quorate.txn.read.ReadSet;
 import org.jspecify.annotations.Nullable;
 
-/// The state of a [PercolatorTransaction] that passes between a root and its leaves.
+/// The state of a [PercolatorTransaction] that all its statements share.
 ///
 /// @param readSet null unless the commit validates reads
 record TransactionParts(
+        Services services,
         TransactionOptions options,
         TransactionLifetime lifetime,
         Snapshots snapshots,
         MutationBuffer buffer,
         TransactionLocks locks,
-        @Nullable ReadSet readSet) {}
+        LockedValues lockedValues,
+        ReadValidation validation,
+        @Nullable ReadSet readSet) {
+    /// Whether row locks are taken at once, instead of being checked by the commit.
+    boolean isPessimistic() {
+        return options.lockMode() == LockMode.PESSIMISTIC && !options.autocommit();
+    }
+}

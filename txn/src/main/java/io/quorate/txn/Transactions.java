@@ -137,17 +137,18 @@ public final class Transactions implements InternalTransactionManager {
 
     @Override
     public Transaction begin(TransactionOptions options) {
-        return new PercolatorTransaction(services, options);
+        return new ReleasedTransaction(new PercolatorTransaction(services, options));
     }
 
     @Override
     public Transaction beginAt(TransactionOptions options, Timestamp snapshot) {
-        return PercolatorTransaction.importing(snapshot, services, options);
+        return new ReleasedTransaction(
+                PercolatorTransaction.importing(snapshot, services, options));
     }
 
     @Override
     public Transaction readAt(Timestamp snapshot) {
-        return PercolatorTransaction.at(snapshot, services);
+        return new ReleasedTransaction(PercolatorTransaction.at(snapshot, services));
     }
 
     @Override
@@ -156,7 +157,8 @@ public final class Transactions implements InternalTransactionManager {
         return snapshot == null || snapshot.lagNanos() > lagNanosMax
                 ? null
                 : new Stale(
-                        PercolatorTransaction.stale(snapshot.timestamp(), services),
+                        new ReleasedTransaction(
+                                PercolatorTransaction.stale(snapshot.timestamp(), services)),
                         snapshot.lagNanos());
     }
 

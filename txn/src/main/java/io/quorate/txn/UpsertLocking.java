@@ -7,6 +7,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.Snapshots.Snapshot;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.UpsertLocks;
@@ -20,21 +21,22 @@ import org.jspecify.annotations.Nullable;
 final class UpsertLocking implements UpsertLocks {
     private final TransactionParts parts;
     private final TransactionLocks locks;
-    private final Snapshots snapshots;
-    private final RowLocking locking;
+    private final StatementView view;
+    private final StatementLocks locking;
     private final ConstraintReads constraints;
     private final boolean updates;
-    private final StatementRuns runs;
+    private final RestartableRun run;
 
     /// The keys whose writers the last lookup has waited for.
     private List<ByteSlice> awaited = List.of();
 
     /// Where lookups read after a conflict; null for the statement's snapshot.
-    private StatementView.@Nullable Snapshot newer;
+    private @Nullable Snapshot newer;
 
     UpsertLocking(
             TransactionParts parts,
-            RowLocking locking,
+            StatementView view,
+            StatementLocks locking,
             ConstraintReads constraints,
             boolean updates) {
         this.constraints = constraints;
@@ -42,13 +44,13 @@ final class UpsertLocking implements UpsertLocks {
         this.locking = locking;
         this.updates = updates;
         locks = parts.locks();
-        runs = locks.runs();
-        snapshots = parts.snapshots();
+        run = locking.run();
+        this.view = view;
     }
 
     @Override
     public Outcome decide(boolean isOneRow, Runnable lookup) {
-        if (!locking.isPessimistic()) {
+        if (!parts.isPessimistic()) {
             lookup.run();
             return Outcome.DECIDED;
         }
@@ -59,12 +61,12 @@ final class UpsertLocking implements UpsertLocks {
         } else if (!locks.withoutWaiting(repeated)) {
             return Outcome.CONTENDED;
         }
-        runs.noteSkipped(awaited);
+        run.noteSkipped(awaited);
         if (newer == null) {
             return Outcome.DECIDED;
         }
         if (updates) {
-            locks.runs().markStale();
+            run.markStale();
             return Outcome.STALE;
         }
         // One request spares each write its own check against the statement's snapshot.
@@ -79,41 +81,39 @@ final class UpsertLocking implements UpsertLocks {
     /// DO UPDATE keeps the rows that it has locked, so each try gets further. DO NOTHING must hold no key of a row that it
     /// skips.
     private void repeat(Runnable lookup, TransactionLocks.Mark before) {
-        while (!tryAt(newer == null ? snapshots.snapshot() : newer, lookup)) {
+        while (!tryAt(newer == null ? view.snapshot() : newer, lookup)) {
             Cancellation.check();
             if (!updates) {
                 locks.releaseSince(before);
             }
-            newer = snapshots.forCheck(Timestamp.MAX);
+            newer = view.forCheck(Timestamp.MAX);
         }
     }
 
     /// False if the lookup has met a newer row.
-    private boolean tryAt(StatementView.Snapshot snapshot, Runnable lookup) {
-        Runnable resumeRuns = locks.suspendRuns();
+    private boolean tryAt(Snapshot snapshot, Runnable lookup) {
+
         try {
-            snapshots.runAt(snapshot, lookup);
+            locking.outsideRun(() -> view.runAt(snapshot, lookup));
             return true;
         } catch (QuorateException error) {
             if (error.code() != ErrorCode.NEWER_ROW) {
                 throw error;
             }
             return false;
-        } finally {
-            resumeRuns.run();
         }
     }
 
     @Override
     public void awaitWriters(List<ByteSlice> keys) {
-        awaited = keys.stream().filter(key -> !runs.wasSkipped(key)).toList();
+        awaited = keys.stream().filter(key -> !run.wasSkipped(key)).toList();
         constraints.awaitWriters(awaited);
     }
 
     @Override
     public void lockAbsent(List<ByteSlice> keys) {
-        HeldLock wanted = new HeldLock(RowLock.NO_KEY_UPDATE, snapshots.timestamp());
-        if (!locking.isPessimistic()) {
+        HeldLock wanted = new HeldLock(RowLock.NO_KEY_UPDATE, view.timestamp());
+        if (!parts.isPessimistic()) {
             keys.forEach(key -> locks.note(key, wanted.mode(), wanted.since()));
             return;
         }
@@ -127,6 +127,7 @@ final class UpsertLocking implements UpsertLocks {
         // The region still has the rows that this transaction has deleted.
         locking.lock(deleted, wanted.mode(), WaitPolicy.WAIT);
         boolean rerunHelps = parts.options().isolation() == Isolation.READ_COMMITTED;
-        locks.takeKeys(free, wanted, WaitPolicy.WAIT, _ -> Conflicts.newerRow(rerunHelps));
+        locks.takeKeys(
+                locking.run(), free, wanted, WaitPolicy.WAIT, _ -> Conflicts.newerRow(rerunHelps));
     }
 }

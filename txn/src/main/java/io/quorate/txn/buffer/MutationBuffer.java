@@ -55,9 +55,6 @@ public final class MutationBuffer {
     private long lockBytes;
     private Timestamp latestFloor = Timestamp.ZERO;
 
-    /// Writes from this number on are not shown.
-    private int hiddenFrom = Integer.MAX_VALUE;
-
     /// Told of every key and range whose writes matter to a caller.
     private @Nullable Consumer<KeyRange> lookups;
 
@@ -175,21 +172,7 @@ public final class MutationBuffer {
         takenBytes = 0;
     }
 
-    /// As long as nothing is written, shows what was there at a mark.
-    public void hideSince(int mark) {
-        hiddenFrom = mark;
-    }
-
-    /// For [#hideSince] to restore.
-    public int hiddenFrom() {
-        return hiddenFrom;
-    }
-
-    public void hideNothing() {
-        hiddenFrom = Integer.MAX_VALUE;
-    }
-
-    /// The newest write that is shown, of the same key.
+    /// The newest write of the same key before a mark.
     private int shown(int write, int mark) {
         int newest = write;
         while (newest >= mark) {
@@ -209,19 +192,20 @@ public final class MutationBuffer {
         }
     }
 
-    private int find(ByteSlice key) {
+    /// The position of a key's newest write, or [WriteLog#NONE].
+    int find(ByteSlice key) {
         report(key);
         return order.get(key);
     }
 
-    public @Nullable Write get(ByteSlice key) {
-        int write = shown(find(key), hiddenFrom);
-        return write == WriteLog.NONE ? null : log.get(write);
+    /// The same among the writes before a mark.
+    int findBefore(ByteSlice key, int mark) {
+        return shown(find(key), mark);
     }
 
-    /// Whether [#get] finds a write, without reading its value.
-    public boolean shows(ByteSlice key) {
-        return shown(find(key), hiddenFrom) != WriteLog.NONE;
+    public @Nullable Write get(ByteSlice key) {
+        int write = find(key);
+        return write == WriteLog.NONE ? null : log.get(write);
     }
 
     public boolean has(ByteSlice key) {
@@ -274,7 +258,6 @@ public final class MutationBuffer {
         return log.keys(order.writes(0, order.size()));
     }
 
-    /// Whether there is any, shown or not.
     public boolean hasWritesIn(KeyRange range) {
         if (lookups != null) {
             lookups.accept(range);
@@ -285,8 +268,10 @@ public final class MutationBuffer {
 
     /// The writes within a range as they are now, in key order or backwards, whatever is written meanwhile. Gives
     /// null after the last.
-    public Supplier<@Nullable OwnRow> scan(KeyRange range, boolean reverse) {
-        return hasWritesIn(range) ? new Scan(range, reverse)::next : () -> null;
+    ///
+    /// @param hiddenFrom the writes from this mark on are left out
+    Supplier<@Nullable OwnRow> scan(KeyRange range, boolean reverse, int hiddenFrom) {
+        return hasWritesIn(range) ? new Scan(range, reverse, hiddenFrom)::next : () -> null;
     }
 
     /// Reads in growing pages, so that a scan that stops early does not pay for all writes.
@@ -295,13 +280,14 @@ public final class MutationBuffer {
         private static final int PAGE_BYTES_MAX = 1 << 20;
 
         private final WriteHorizon horizon = horizon();
-        private final int hiddenAtStart = hiddenFrom;
+        private final int hiddenFrom;
         private final boolean reverse;
         private final ArrayDeque<OwnRow> page = new ArrayDeque<>();
         private @Nullable KeyRange rest;
         private int pageRows = 16;
 
-        Scan(KeyRange range, boolean reverse) {
+        Scan(KeyRange range, boolean reverse, int hiddenFrom) {
+            this.hiddenFrom = hiddenFrom;
             this.rest = range;
             this.reverse = reverse;
         }
@@ -322,7 +308,7 @@ public final class MutationBuffer {
             pageRows = Math.min(PAGE_ROWS_MAX, 2 * pageRows);
             int[] writes =
                     reverse ? order.writes(to - count, to) : order.writes(from, from + count);
-            int mark = Math.min(hiddenAtStart, horizon.mark());
+            int mark = Math.min(hiddenFrom, horizon.mark());
             int taken = 0;
             int last = WriteLog.NONE;
             for (long bytes = 0; taken < count && bytes < PAGE_BYTES_MAX; taken++) {
@@ -358,20 +344,6 @@ public final class MutationBuffer {
             horizons.add(new WriteHorizon(mark()));
         }
         return horizons.getLast();
-    }
-
-    public boolean isWrittenIn(ByteSlice key, NestedWrites writes) {
-        return writes.contains(find(key));
-    }
-
-    /// Notes that a statement has read the shown write of a key, if that is one of its nested statements'.
-    public void markRead(ByteSlice key, NestedWrites writes) {
-        writes.markRead(shown(find(key), hiddenFrom));
-    }
-
-    /// Whether the newest write of a key is a nested statement's, and not [marked][#markRead].
-    public boolean isUnreadIn(ByteSlice key, NestedWrites writes) {
-        return writes.isUnread(find(key));
     }
 
     public boolean isWrittenSince(ByteSlice key, int mark) {

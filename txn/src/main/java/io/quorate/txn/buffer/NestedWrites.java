@@ -4,8 +4,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /// The parts of the write log that statements inside one statement wrote.
-
-public final class NestedWrites {
+final class NestedWrites {
     /// The first position of each part and the one after its last, ascending. Parts do not touch.
     private int[] bounds = new int[2];
 
@@ -15,7 +14,7 @@ public final class NestedWrites {
     private final BitSet read = new BitSet(0);
 
     /// @param from not before the end of the last part
-    public void add(int from, int to) {
+    void add(int from, int to) {
         if (size > 0 && bounds[size - 1] >= from) {
             bounds[size - 1] = to;
             return;
@@ -27,7 +26,7 @@ public final class NestedWrites {
         bounds[size++] = to;
     }
 
-    public boolean contains(int position) {
+    boolean contains(int position) {
         int found = Arrays.binarySearch(bounds, 0, size, position);
         return found >= 0 ? found % 2 == 0 : ~found % 2 == 1;
     }
@@ -42,7 +41,7 @@ public final class NestedWrites {
         return contains(position) && !read.get(position - bounds[0]);
     }
 
-    public boolean covers(int from, int to) {
+    boolean covers(int from, int to) {
         return size == 2 && bounds[0] == from && bounds[1] == to;
     }
 }

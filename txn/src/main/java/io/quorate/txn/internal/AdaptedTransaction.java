@@ -4,10 +4,20 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.Transaction.LatestRow;
+import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.Transaction.Program;
+import io.quorate.txn.api.Transaction.ProgramCursor;
+import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.InternalTransaction.Nesting;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
@@ -15,25 +25,56 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Adapts a program's own [Transaction], which has only the released methods.
+/// Adapts a program's own [Transaction], which has only the released methods. That keeps the state of its running statement
+/// itself, so this object is also the handle of each statement.
 ///
 /// Constraints are checked at the statement's snapshot, under ordinary row locks. Duplicates and lost locks show at the end
 /// of the statement or at the commit. Nested statements and exclusion constraints are refused.
-public class AdaptedTransaction extends ForwardingTransaction<Transaction>
-        implements ConstraintAccess, UpsertLocks {
+public class AdaptedTransaction
+        implements InternalTransaction, TxnStatement, ConstraintAccess, UpsertLocks {
+    private final Transaction transaction;
+
     protected AdaptedTransaction(Transaction transaction) {
-        super(transaction);
+        this.transaction = transaction;
     }
 
     @Override
-    public void waitOnBehalfOf(Transaction parent) {
-        transaction.waitOnBehalfOf(
-                parent instanceof AdaptedTransaction adapted ? adapted.transaction : parent);
+    public InternalTransaction transaction() {
+        return this;
+    }
+
+    @Override
+    public TxnStatement statement() {
+        return this;
+    }
+
+    @Override
+    public TxnStatement beginStatement() {
+        transaction.beginStatement();
+        return this;
+    }
+
+    @Override
+    public void checkWrites() {
+        transaction.endStatement();
+    }
+
+    @Override
+    public void acceptRecentSnapshot(boolean isFresh) {}
+
+    @Override
+    public boolean chooseNewest(ByteSlice key, @Nullable RowLock lock) {
+        return lock == null && transaction.prefetchNewest(key);
+    }
+
+    @Override
+    public <T extends @Nullable Object> T beforeStatement(Supplier<T> read) {
+        return transaction.beforeStatement(() -> Collections.singletonList(read.get())).getFirst();
     }
 
     @Override
     public @Nullable InternalView view() {
-        View view = transaction.view();
+        Transaction.View view = transaction.view();
         return view == null ? null : new AdaptedView(view);
     }
 
@@ -58,20 +99,27 @@ public class AdaptedTransaction extends ForwardingTransaction<Transaction>
     public void checkInserts() {}
 
     @Override
-    public @Nullable List<@Nullable ByteSlice> tryGetEach(List<ByteSlice> keys, long bytesMax) {
-        Map<ByteSlice, ByteSlice> values = tryGetAll(keys, bytesMax);
+    public @Nullable List<@Nullable ByteSlice> get(List<ByteSlice> keys, long bytesMax) {
+        Map<ByteSlice, ByteSlice> values = transaction.tryGetAll(keys, bytesMax);
         return values == null ? null : keys.stream().<@Nullable ByteSlice>map(values::get).toList();
     }
 
     @Override
-    public List<RowCursor> scanAll(
-            List<KeyRange> ranges, boolean reverse, int expectedRows, int frontRows) {
-        return ranges.stream().map(range -> scan(range, reverse, expectedRows)).toList();
+    public @Nullable List<List<KeyValue>> scan(List<KeyRange> ranges, int rowsMax, long bytesMax) {
+        return RowCursors.takeEach(
+                scan(ranges, ScanOptions.first(rowsMax, false)), rowsMax, bytesMax);
     }
 
     @Override
-    public List<RowCursor> scanAllBackward(List<KeyRange> ranges, int rows) {
-        return scanAll(ranges, true, rows, rows);
+    public List<RowCursor> scan(List<KeyRange> ranges, ScanOptions options) {
+        return ranges.stream()
+                .map(range -> scan(range, options.reverse(), options.expectedRows()))
+                .toList();
+    }
+
+    @Override
+    public List<@Nullable List<KeyValue>> prefetch(List<KeyRange> ranges, int rowsMax) {
+        return transaction.prefetchEach(ranges, rowsMax);
     }
 
     @Override
@@ -99,7 +147,7 @@ public class AdaptedTransaction extends ForwardingTransaction<Transaction>
     // Nested statements.
 
     @Override
-    public Runnable suspendStatement(Nesting nesting) {
+    public Runnable nest(Nesting nesting) {
         throw unsupported("statements inside functions and triggers");
     }
 
@@ -193,6 +241,178 @@ public class AdaptedTransaction extends ForwardingTransaction<Transaction>
         }
     }
 
+    // The rest is forwarded.
+
+    @Override
+    public Timestamp readTimestamp() {
+        return transaction.readTimestamp();
+    }
+
+    @Override
+    public void runRestartable(int attempt, Runnable statement) {
+        transaction.runRestartable(attempt, statement);
+    }
+
+    @Override
+    public @Nullable ByteSlice get(ByteSlice key) {
+        return transaction.get(key);
+    }
+
+    @Override
+    public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
+        return transaction.scan(range, reverse, expectedRows);
+    }
+
+    @Override
+    public @Nullable ProgramCursor run(List<KeyRange> ranges, Program program) {
+        return transaction.run(ranges, program);
+    }
+
+    @Override
+    public @Nullable List<KeyValue> prefetch(List<ByteSlice> keys) {
+        return transaction.prefetch(keys);
+    }
+
+    @Override
+    public void dropPrefetched() {
+        transaction.dropPrefetched();
+    }
+
+    @Override
+    public List<LockedRow> lock(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
+        return transaction.lock(keys, mode, wait);
+    }
+
+    @Override
+    public BitSet lockInOrder(List<ByteSlice> keys, RowLock mode) {
+        return transaction.lockInOrder(keys, mode);
+    }
+
+    @Override
+    public @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode) {
+        return transaction.lockNewest(key, mode);
+    }
+
+    @Override
+    public void changesKeyOf(ByteSlice key) {
+        transaction.changesKeyOf(key);
+    }
+
+    @Override
+    public boolean mayLeaveOut(ByteSlice key, RowLock mode) {
+        return transaction.mayLeaveOut(key, mode);
+    }
+
+    @Override
+    public void put(ByteSlice key, ByteSlice value) {
+        transaction.put(key, value);
+    }
+
+    @Override
+    public void insert(ByteSlice key, ByteSlice value, DuplicateError duplicate) {
+        transaction.insert(key, value, duplicate);
+    }
+
+    @Override
+    public void delete(ByteSlice key) {
+        transaction.delete(key);
+    }
+
+    @Override
+    public void overwrite(ByteSlice key, @Nullable ByteSlice value, Timestamp readAt) {
+        transaction.overwrite(key, value, readAt);
+    }
+
+    @Override
+    public void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey) {
+        transaction.writeWithRow(key, value, rowKey);
+    }
+
+    @Override
+    public Timestamp start() {
+        return transaction.start();
+    }
+
+    @Override
+    public @Nullable Timestamp startedAt() {
+        return transaction.startedAt();
+    }
+
+    @Override
+    public void dependOn(Timestamp commit) {
+        transaction.dependOn(commit);
+    }
+
+    @Override
+    public boolean isOptimistic() {
+        return transaction.isOptimistic();
+    }
+
+    @Override
+    public void setLockTimeout(long millis) {
+        transaction.setLockTimeout(millis);
+    }
+
+    @Override
+    public void setFollowerReads(boolean allowed) {
+        transaction.setFollowerReads(allowed);
+    }
+
+    @Override
+    public long keysRead() {
+        return transaction.keysRead();
+    }
+
+    @Override
+    public void countAsRead(KeyRange range) {
+        transaction.countAsRead(range);
+    }
+
+    @Override
+    public void excludeFromValidation(KeyRange range) {
+        transaction.excludeFromValidation(range);
+    }
+
+    @Override
+    public boolean hasWrites() {
+        return transaction.hasWrites();
+    }
+
+    @Override
+    public boolean hasTouched(KeyRange range) {
+        return transaction.hasTouched(range);
+    }
+
+    @Override
+    public long requestBytes() {
+        return transaction.requestBytes();
+    }
+
+    @Override
+    public void restartStatement() {
+        transaction.restartStatement();
+    }
+
+    @Override
+    public int savepoint() {
+        return transaction.savepoint();
+    }
+
+    @Override
+    public void rollbackTo(int savepoint) {
+        transaction.rollbackTo(savepoint);
+    }
+
+    @Override
+    public Timestamp commit(Supplier<Timestamp> maxCommit) {
+        return transaction.commit(maxCommit);
+    }
+
+    @Override
+    public void rollback() {
+        transaction.rollback();
+    }
+
     private QuorateException unsupported(String feature) {
         return new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
@@ -201,7 +421,7 @@ public class AdaptedTransaction extends ForwardingTransaction<Transaction>
     }
 
     /// A view that keeps its first snapshot.
-    private record AdaptedView(View view) implements InternalView {
+    private record AdaptedView(Transaction.View view) implements InternalView {
         @Override
         public void read(Runnable action) {
             view.read(action);

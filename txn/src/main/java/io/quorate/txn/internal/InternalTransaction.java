@@ -2,143 +2,66 @@ package io.quorate.txn.internal;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
-import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.Transaction.LatestRow;
-import io.quorate.txn.api.Transaction.LockedRow;
-import io.quorate.txn.api.WaitPolicy;
-import java.util.BitSet;
-import java.util.List;
-import java.util.Map;
 import java.util.function.BinaryOperator;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The one transaction type of the SQL engine: the released [Transaction] and the operations that are not promised.
-/// [NodeTransactions] adapts other implementations to it.
+/// A transaction as the SQL engine uses it: its statements, its savepoints and its end. All reads, locks and writes go through a
+/// [TxnStatement]. One thread uses it at a time.
 ///
-/// The released interface has default methods so that older implementations still compile, and most of them ignore an
-/// argument or do nothing. Here they are abstract, so the compiler reports an omission.
-///
-/// Three defaults remain, because they lose nothing: `scanEach` and `scanFronts` call `scan`, and one `commit` calls the other.
-public interface InternalTransaction extends Transaction {
-    @Override
-    @Nullable Timestamp startedAt();
-
-    @Override
-    void runRestartable(int attempt, Runnable statement);
-
-    @Override
-    boolean mayLeaveOut(ByteSlice key, RowLock mode);
-
-    @Override
-    void setLockTimeout(long millis);
-
-    @Override
-    void setFollowerReads(boolean allowed);
-
-    @Override
-    boolean prefetchNewest(ByteSlice key);
-
-    /// As [#prefetchNewest], and locks the row if there is one, in the same request.
-    ///
-    /// @param mode one that keeps the value from changing
-    default boolean prefetchLocked(ByteSlice key, RowLock mode) {
-        return false;
+/// Programs use the released [Transaction] instead, which is an adapter over this type. It also describes the errors, and the methods
+/// that have no comment here.
+public interface InternalTransaction {
+    /// Unwraps one of Quorate's transactions, and adapts any other.
+    static InternalTransaction of(Transaction released) {
+        return released instanceof Wrapper own ? own.unwrap() : new AdaptedTransaction(released);
     }
 
-    @Override
-    @Nullable Map<ByteSlice, ByteSlice> tryGetAll(List<ByteSlice> keys, long bytesMax);
+    // Statements.
 
-    @Override
-    List<LockedRow> lock(List<ByteSlice> keys, RowLock mode, WaitPolicy wait);
+    /// The running statement, which inside a routine is the innermost one. A new transaction is in its first statement.
+    TxnStatement statement();
 
-    @Override
-    BitSet lockInOrder(List<ByteSlice> keys, RowLock mode);
+    /// Replaces the running statement by a new one, which at READ COMMITTED has a new snapshot.
+    TxnStatement beginStatement();
 
-    @Override
-    @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode);
-
-    @Override
-    @Nullable List<KeyValue> prefetch(List<ByteSlice> keys);
-
-    @Override
-    List<@Nullable List<KeyValue>> prefetchEach(List<KeyRange> ranges, int rowsMax);
-
-    @Override
-    void dropPrefetched();
-
-    @Override
-    void changesKeyOf(ByteSlice key);
-
-    @Override
-    void countAsRead(KeyRange range);
-
-    @Override
-    void excludeFromValidation(KeyRange range);
-
-    @Override
-    void overwrite(ByteSlice key, @Nullable ByteSlice value, Timestamp readAt);
-
-    @Override
-    void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey);
-
-    @Override
-    @Nullable InternalView view();
-
-    @Override
-    long keysRead();
-
-    @Override
-    void waitOnBehalfOf(Transaction parent);
-
-    @Override
-    void dependOn(Timestamp commit);
-
-    /// Inside [#runRestartable]: whether the run has met a newer row. It then goes on only to lock rows for the next run, and
-    /// [#endStatement] throws NEWER_ROW.
-    boolean isRunStale();
-
-    /// Tells how to check the plan of the statement that has begun. Inside [#runRestartable] or a [#view], each further
-    /// snapshot of the statement must pass the check, which reads at that snapshot.
-    void setPlanCheck(BooleanSupplier isValid);
-
-    /// Lets a READ COMMITTED statement that has begun take the last timestamp that this node has seen as its snapshot, which spares
-    /// a call to the oracle.
-    ///
-    /// @param isFresh whether that timestamp was drawn after the client sent the statement. Otherwise the statement must lock all that
-    ///     it reads, which finds the commits that the snapshot lacks. A later run, and a function that runs statements, then draw one
-    default void acceptRecentSnapshot(boolean isFresh) {}
+    /// Takes back the writes of the running statement, and begins a new one. The locks stay.
+    void restartStatement();
 
     /// Marks the writes before a statement begins. The result acts as [#restartStatement], any number of times, but never
     /// undoes a write from before the mark, whether or not the statement has begun.
     Runnable restartPoint();
 
-    /// As [#tryGetAll], by position: the value of each key, or null.
-    @Nullable List<@Nullable ByteSlice> tryGetEach(List<ByteSlice> keys, long bytesMax);
-
-    /// A [#scan] of each range. The first `frontRows` rows of all are fetched together, unless they exceed
-    /// [#SCAN_EACH_BYTES_MAX].
+    /// Makes a child of the running statement the running one, for a function or trigger. [#beginStatement] then replaces the child,
+    /// and leaves its caller alone.
     ///
-    /// @param ranges in ascending order, without overlaps
-    List<RowCursor> scanAll(
-            List<KeyRange> ranges, boolean reverse, int expectedRows, int frontRows);
+    /// @return returns to the caller
+    Runnable nest(Nesting nesting);
 
-    /// A reverse [#scan] of each range. The last `rows` rows of all are fetched in parallel, as far as they fit into
-    /// [#SCAN_EACH_BYTES_MAX]. This takes a request for each range, and suits long ones.
-    List<RowCursor> scanAllBackward(List<KeyRange> ranges, int rows);
+    // Savepoints.
 
-    ConstraintAccess constraints();
+    int savepoint();
 
-    /// Throws the error of the first key that the running statement has inserted and that its snapshot shows. Takes no lock.
-    void checkInserts();
+    void rollbackTo(int savepoint);
 
-    /// Fails with 40001 if a row lock was lost with its leader and another transaction has used the row, which otherwise
-    /// shows at the commit. It sends every locked key to its region. An optimistic transaction without writes fails if
-    /// a row that it locked has changed, which its commit does not check.
-    void checkLocks();
+    /// For [#keepSavepoints].
+    int savepointCount();
+
+    /// Forgets the later savepoints, and keeps what was done since.
+    void keepSavepoints(int count);
+
+    // Timestamps and settings.
+
+    Timestamp start();
+
+    @Nullable Timestamp startedAt();
+
+    void dependOn(Timestamp commit);
+
+    /// Whether the running statement's snapshot, a lock or a write may rest on a commit after the start. Draws no timestamp.
+    boolean hasReadPastStart();
 
     /// Lifts the [AgeLimit] for work whose duration grows with a table, unless the transaction has already expired.
     ///
@@ -148,53 +71,58 @@ public interface InternalTransaction extends Transaction {
     /// Whether it has exceeded the [AgeLimit]. May be asked after its end.
     boolean hasExpired();
 
-    /// Whether the running statement's snapshot, a lock or a write may rest on a commit after the start. Draws no timestamp.
-    boolean hasReadPastStart();
+    boolean isOptimistic();
+
+    void setLockTimeout(long millis);
+
+    void setFollowerReads(boolean allowed);
+
+    // What all statements have read, locked and written.
+
+    long keysRead();
+
+    void countAsRead(KeyRange range);
+
+    void excludeFromValidation(KeyRange range);
+
+    boolean hasWrites();
+
+    boolean hasTouched(KeyRange range);
+
+    long requestBytes();
 
     /// Passes the values of all earlier and later writes through a function when they are read or committed.
     ///
     /// @param mapping takes a key and its value, and keeps the value's length. It may be given its own result
     void mapWrittenValues(BinaryOperator<ByteSlice> mapping);
 
-    // Statements that a routine runs inside the running one.
+    /// Fails with 40001 if a row lock was lost with its leader and another transaction has used the row, which otherwise
+    /// shows at the commit. It sends every locked key to its region. An optimistic transaction without writes fails if
+    /// a row that it locked has changed, which its commit does not check.
+    void checkLocks();
 
-    /// Puts the running statement aside: its snapshot, its place in the write log and the locks that it has yet to take.
-    ///
-    /// @return resumes it
-    Runnable suspendStatement(Nesting nesting);
+    // The end.
 
-    /// For a statement that is done reading its input, or has ended.
-    void showNestedWrites();
+    Timestamp commit(Supplier<Timestamp> maxCommit);
 
-    /// Whether the key was last written by a statement inside the running one.
-    boolean isWrittenByNested(ByteSlice key);
+    default Timestamp commit(Timestamp maxCommit) {
+        return commit(() -> maxCommit);
+    }
 
-    /// For [#keepSavepoints].
-    int savepointCount();
+    void rollback();
 
-    /// Forgets the later savepoints, and keeps what was done since.
-    void keepSavepoints(int count);
-
-    /// How the nested statements relate to the suspended one.
+    /// How the nested statements relate to their caller.
     enum Nesting {
         /// They begin no statement: they read its snapshot, without its writes, and write nothing.
         SAME_VIEW,
         /// They are statements like any other.
         OWN_VIEWS,
-        /// As `OWN_VIEWS`, and it does not see their writes until it writes itself or [#showNestedWrites] is called.
+        /// As `OWN_VIEWS`, and it does not see their writes until it writes itself or [StatementAccess#showNestedWrites] is called.
         OWN_VIEWS_HIDDEN
     }
 
-    /// A [View] that cannot ignore the lock mode.
-    interface InternalView extends View {
-        @Override
-        @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait);
-
-        /// Inside [#read]: moves the view to a later snapshot if [#lock] has found a row gone, which may exist under another
-        /// key now. Returns whether it did.
-        boolean renewIfRowsAreGone();
-
-        /// Whether a row of the view may be one of its first snapshot, under this key or another.
-        boolean isCandidate(ByteSlice key);
+    /// A released [Transaction] that stands for an internal one.
+    interface Wrapper extends Transaction {
+        InternalTransaction unwrap();
     }
 }

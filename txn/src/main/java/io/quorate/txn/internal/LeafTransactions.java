@@ -5,7 +5,6 @@ import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
 import java.util.List;
 import java.util.function.Function;
@@ -22,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 public interface LeafTransactions {
     /// @param ranges all keys that the leaf's statements can read, lock or write
     /// @param hasSiblings whether several leaves start from it at once. They share one snapshot and wait for no lock
-    Fork fork(Transaction root, List<KeyRange> ranges, boolean hasSiblings);
+    Fork fork(InternalTransaction root, List<KeyRange> ranges, boolean hasSiblings);
 
     /// Whether leaves can take locks without choosing a primary key, or take none.
-    boolean hasPrimary(Transaction root);
+    boolean hasPrimary(InternalTransaction root);
 
     /// Whether a node draws timestamps without a call, as far as known here.
     boolean leadsOracle(NodeId node);

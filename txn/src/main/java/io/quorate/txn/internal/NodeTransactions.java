@@ -3,7 +3,6 @@ package io.quorate.txn.internal;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.PageLoader;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitGraph;
@@ -12,7 +11,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The SQL engine's source of transactions, and its one boundary to the released [TransactionManager], which describes the
-/// methods. Quorate's own transactions pass unchanged; any other becomes an [AdaptedTransaction].
+/// methods. Quorate's own transactions are unwrapped; any other becomes an [AdaptedTransaction].
 public final class NodeTransactions {
     private final TransactionManager manager;
 
@@ -23,20 +22,22 @@ public final class NodeTransactions {
     }
 
     public InternalTransaction begin(TransactionOptions options) {
-        return adapt(manager.begin(options));
+        return InternalTransaction.of(manager.begin(options));
     }
 
     public InternalTransaction beginAt(TransactionOptions options, Timestamp snapshot) {
-        return adapt(manager.beginAt(options, snapshot));
+        return InternalTransaction.of(manager.beginAt(options, snapshot));
     }
 
     public InternalTransaction readAt(Timestamp snapshot) {
-        return adapt(manager.readAt(snapshot));
+        return InternalTransaction.of(manager.readAt(snapshot));
     }
 
     public @Nullable Stale beginStale(long lagNanosMax) {
         TransactionManager.Stale stale = manager.beginStale(lagNanosMax);
-        return stale == null ? null : new Stale(adapt(stale.transaction()), stale.lagNanos());
+        return stale == null
+                ? null
+                : new Stale(InternalTransaction.of(stale.transaction()), stale.lagNanos());
     }
 
     public long staleLagNanos() {
@@ -69,11 +70,5 @@ public final class NodeTransactions {
 
     public TransactionManager.Outcome outcome(String token, Predicate<Timestamp> isRunning) {
         return manager.outcome(token, isRunning);
-    }
-
-    private static InternalTransaction adapt(Transaction transaction) {
-        return transaction instanceof InternalTransaction own
-                ? own
-                : new AdaptedTransaction(transaction);
     }
 }

@@ -233,9 +233,7 @@ public final class SnapshotReader {
     ///
     /// @param ranges in order, without overlaps
     public List<@Nullable List<KeyValue>> scanEach(List<KeyRange> ranges, int rowsMax) {
-        if (reads != null) {
-            ranges.forEach(reads::add);
-        }
+        Check.that(reads == null, "prefetched rows count as read when they are used");
         ValueBudget budget = ValueBudget.stopping(Transaction.SCAN_EACH_BYTES_MAX);
         List<List<KeyValue>> fronts = frontOfEach(ranges, rowsMax, budget);
         if (budget.isStopped()) {

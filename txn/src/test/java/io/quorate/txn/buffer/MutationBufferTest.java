@@ -166,7 +166,7 @@ class MutationBufferTest {
             String to = "k" + (1_000_000 + random.nextInt(110_000));
             KeyRange range = new KeyRange(ByteSlice.utf8(from), ByteSlice.utf8(to));
             int expected = from.compareTo(to) < 0 ? sorted.subMap(from, to).size() : 0;
-            assertThat(drain(buffer.scan(range, false))).hasSize(expected);
+            assertThat(drain(buffer.scan(range, false, buffer.mark()))).hasSize(expected);
             assertThat(buffer.hasWritesIn(range)).isEqualTo(expected > 0);
             MutationBuffer.Write found = buffer.get(ByteSlice.utf8(from));
             assertThat(found != null).isEqualTo(model.containsKey(from));
@@ -204,12 +204,12 @@ class MutationBufferTest {
 
     private static Map<String, Optional<String>> rowsOf(MutationBuffer buffer) {
         Map<String, Optional<String>> rows = new TreeMap<>();
-        List<OwnRow> all = drain(buffer.scan(KeyRange.ALL, false));
+        List<OwnRow> all = drain(buffer.scan(KeyRange.ALL, false, buffer.mark()));
         all.forEach(row ->
                 rows.put(
                         row.key().toUtf8(),
                         Optional.ofNullable(row.value()).map(ByteSlice::toUtf8)));
-        assertThat(drain(buffer.scan(KeyRange.ALL, true))).isEqualTo(all.reversed());
+        assertThat(drain(buffer.scan(KeyRange.ALL, true, buffer.mark()))).isEqualTo(all.reversed());
         return rows;
     }
 
@@ -223,8 +223,8 @@ class MutationBufferTest {
         }
         int mark = buffer.mark();
         buffer.put(ByteSlice.of(2), ByteSlice.of(0), null, Timestamp.MAX);
-        Supplier<OwnRow> forward = buffer.scan(KeyRange.ALL, false);
-        Supplier<OwnRow> backward = buffer.scan(KeyRange.ALL, true);
+        Supplier<OwnRow> forward = buffer.scan(KeyRange.ALL, false, buffer.mark());
+        Supplier<OwnRow> backward = buffer.scan(KeyRange.ALL, true, buffer.mark());
         buffer.rollbackTo(mark);
         for (OwnRow row : kept) {
             buffer.put(row.key(), null, null, Timestamp.MAX);

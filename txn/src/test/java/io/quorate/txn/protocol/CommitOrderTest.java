@@ -18,9 +18,9 @@ class CommitOrderTest {
     @Test
     void aCommitFollowsTheReadOfANestedStatement() {
         requireOrder(copier -> {
-            Runnable resume = copier.suspendStatement(InternalTransaction.Nesting.OWN_VIEWS);
+            Runnable resume = copier.nest(InternalTransaction.Nesting.OWN_VIEWS);
             copier.beginStatement();
-            assertThat(copier.get(SOURCE)).isEqualTo(key("1"));
+            assertThat(copier.statement().get(SOURCE)).isEqualTo(key("1"));
             resume.run();
         });
     }
@@ -29,7 +29,7 @@ class CommitOrderTest {
     void aCommitFollowsTheReadOfAnEarlierStatement() {
         requireOrder(copier -> {
             copier.beginStatement();
-            assertThat(copier.get(SOURCE)).isEqualTo(key("1"));
+            assertThat(copier.statement().get(SOURCE)).isEqualTo(key("1"));
             copier.beginStatement();
         });
     }
@@ -46,7 +46,7 @@ class CommitOrderTest {
                                 world.observer.transactions.begin(ProtocolWorld.AUTOCOMMIT);
                         writer.put(SOURCE, key("1"));
                         Timestamp written = writer.commit(Timestamp.MAX);
-                        readSource.accept((InternalTransaction) copier);
+                        readSource.accept(InternalTransaction.of(copier));
                         assertThat(copier.commit(Timestamp.MAX).value())
                                 .isGreaterThan(written.value());
                         return true;

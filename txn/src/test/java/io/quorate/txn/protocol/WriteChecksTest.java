@@ -37,25 +37,27 @@ class WriteChecksTest {
     @EnumSource(names = {"SHARE", "NO_KEY_UPDATE", "UPDATE"})
     void aNestedLockDoesNotCoverTheCallersOlderRead(RowLock mode) {
         inStatement(transaction -> {
-            transaction.get(ROW);
+            transaction.statement().get(ROW);
             commit("1");
-            nested(transaction, () -> transaction.lock(List.of(ROW), mode, WaitPolicy.WAIT));
-            assertFails(ErrorCode.NEWER_ROW, () -> transaction.put(ROW, key("lost")));
-            assertFails(ErrorCode.NEWER_ROW, () -> transaction.delete(ROW));
+            nested(
+                    transaction,
+                    () -> transaction.statement().lock(List.of(ROW), mode, WaitPolicy.WAIT));
+            assertFails(ErrorCode.NEWER_ROW, () -> transaction.statement().put(ROW, key("lost")));
+            assertFails(ErrorCode.NEWER_ROW, () -> transaction.statement().delete(ROW));
         });
     }
 
     @Test
     void aNestedWriteIsReplacedOnlyAfterItWasRead() {
         inStatement(transaction -> {
-            transaction.lockNewest(ROW);
-            nested(transaction, () -> transaction.put(ROW, key("1")));
+            transaction.statement().lockNewest(ROW, RowLock.UPDATE);
+            nested(transaction, () -> transaction.statement().put(ROW, key("1")));
             assertFails(
                     ErrorCode.TRIGGERED_DATA_CHANGE_VIOLATION,
-                    () -> transaction.put(ROW, key("lost")));
-            assertThat(transaction.get(ROW)).isEqualTo(key("1"));
-            transaction.put(ROW, key("2"));
-            assertThat(transaction.get(ROW)).isEqualTo(key("2"));
+                    () -> transaction.statement().put(ROW, key("lost")));
+            assertThat(transaction.statement().get(ROW)).isEqualTo(key("1"));
+            transaction.statement().put(ROW, key("2"));
+            assertThat(transaction.statement().get(ROW)).isEqualTo(key("2"));
         });
     }
 
@@ -63,9 +65,9 @@ class WriteChecksTest {
     void aVersionThatWasReadWithoutATimestampIsNotReplaced() {
         inStatement(transaction -> {
             transaction.beginStatement();
-            assertThat(transaction.prefetchNewest(ROW)).isTrue();
+            assertThat(transaction.statement().chooseNewest(ROW, null)).isTrue();
             commit("1");
-            assertFails(ErrorCode.NEWER_ROW, () -> transaction.put(ROW, key("lost")));
+            assertFails(ErrorCode.NEWER_ROW, () -> transaction.statement().put(ROW, key("lost")));
         });
     }
 
@@ -75,61 +77,80 @@ class WriteChecksTest {
                 assertFails(
                         ErrorCode.NEWER_ROW,
                         () ->
-                                transaction.runRestartable(
-                                        0,
-                                        () -> {
-                                            transaction.get(key("other"));
-                                            commit("1");
-                                            transaction.lockNewest(ROW);
-                                        })));
+                                transaction
+                                        .statement()
+                                        .runRestartable(
+                                                0,
+                                                () -> {
+                                                    transaction.statement().get(key("other"));
+                                                    commit("1");
+                                                    transaction
+                                                            .statement()
+                                                            .lockNewest(ROW, RowLock.UPDATE);
+                                                })));
     }
 
     @Test
     void aSnapshotThatMovesHasThePlanChecked() {
         inStatement(transaction -> {
-            Timestamp planned = transaction.readTimestamp();
-            transaction.setPlanCheck(() -> transaction.readTimestamp().equals(planned));
+            Timestamp planned = transaction.statement().readTimestamp();
+            transaction
+                    .statement()
+                    .setPlanCheck(() -> transaction.statement().readTimestamp().equals(planned));
             commit("1");
             assertFails(
                     ErrorCode.NEWER_ROW,
                     () ->
-                            transaction.runRestartable(
-                                    0,
-                                    () -> {
-                                        assertThat(transaction.lockNewest(ROW)).isEqualTo(key("1"));
-                                        transaction.get(key("other"));
-                                    }));
+                            transaction
+                                    .statement()
+                                    .runRestartable(
+                                            0,
+                                            () -> {
+                                                assertThat(
+                                                                transaction
+                                                                        .statement()
+                                                                        .lockNewest(
+                                                                                ROW,
+                                                                                RowLock.UPDATE))
+                                                        .isEqualTo(key("1"));
+                                                transaction.statement().get(key("other"));
+                                            }));
         });
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aRestartKeepsTheWritesOfThePreviousStatement(boolean isAdapted) {
-        inStatement(own -> {
-            InternalTransaction transaction = isAdapted ? new AdaptedTransaction(own) {} : own;
-            transaction.put(ROW, key("previous"));
-            transaction.endStatement();
+        inTransaction(own -> {
+            InternalTransaction transaction =
+                    isAdapted ? new AdaptedTransaction(own) {} : InternalTransaction.of(own);
+            transaction.statement().put(ROW, key("previous"));
+            transaction.statement().checkWrites();
             Runnable restart = transaction.restartPoint();
 
             // The first attempt fails before it begins its statement.
             restart.run();
-            assertThat(transaction.get(ROW)).isEqualTo(key("previous"));
+            assertThat(transaction.statement().get(ROW)).isEqualTo(key("previous"));
 
             transaction.beginStatement();
-            transaction.put(ROW, key("undone"));
+            transaction.statement().put(ROW, key("undone"));
             restart.run();
-            assertThat(transaction.get(ROW)).isEqualTo(key("previous"));
+            assertThat(transaction.statement().get(ROW)).isEqualTo(key("previous"));
         });
     }
 
     private void inStatement(Consumer<InternalTransaction> body) {
+        inTransaction(transaction -> body.accept(InternalTransaction.of(transaction)));
+    }
+
+    private void inTransaction(Consumer<Transaction> body) {
         world.run(() ->
                 world.observer.call(() -> {
                     commit("0");
                     Transaction transaction =
                             world.observer.transactions.begin(TxnWorld.READ_COMMITTED);
                     transaction.beginStatement();
-                    body.accept((InternalTransaction) transaction);
+                    body.accept(transaction);
                     transaction.rollback();
                     return true;
                 }));
@@ -140,10 +161,10 @@ class WriteChecksTest {
     }
 
     private static void nested(InternalTransaction transaction, Runnable statement) {
-        Runnable resume = transaction.suspendStatement(InternalTransaction.Nesting.OWN_VIEWS);
+        Runnable resume = transaction.nest(InternalTransaction.Nesting.OWN_VIEWS);
         transaction.beginStatement();
         statement.run();
-        transaction.endStatement();
+        transaction.statement().checkWrites();
         resume.run();
     }
 

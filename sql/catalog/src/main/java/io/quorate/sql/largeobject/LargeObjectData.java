@@ -50,7 +50,7 @@ public final class LargeObjectData {
     }
 
     public long size() {
-        try (Transaction.RowCursor pages = transaction.scan(pagesFrom(0), true, 1)) {
+        try (Transaction.RowCursor pages = transaction.statement().scan(pagesFrom(0), true, 1)) {
             KeyValue last = pages.next();
             return last == null ? 0 : Page.of(last).end();
         }
@@ -62,8 +62,12 @@ public final class LargeObjectData {
         long end = position + length;
         ByteWriter out = new ByteWriter();
         try (Transaction.RowCursor pages =
-                transaction.scan(
-                        pagesFrom(first), false, (int) (Math.ceilDiv(end, PAGE_BYTES) - first))) {
+                transaction
+                        .statement()
+                        .scan(
+                                pagesFrom(first),
+                                false,
+                                (int) (Math.ceilDiv(end, PAGE_BYTES) - first))) {
             while (out.length() < length) {
                 KeyValue row = pages.next();
                 if (row == null) {
@@ -101,8 +105,12 @@ public final class LargeObjectData {
             int offset = (int) ((position + done) % PAGE_BYTES);
             int count = Math.min(PAGE_BYTES - offset, bytes.length() - done);
             ByteSlice part = bytes.slice(done, done + count);
-            transaction.writeWithRow(
-                    key, count == PAGE_BYTES ? part : overlaid(pageAt(key), offset, part), header);
+            transaction
+                    .statement()
+                    .writeWithRow(
+                            key,
+                            count == PAGE_BYTES ? part : overlaid(pageAt(key), offset, part),
+                            header);
             done += count;
         }
     }
@@ -116,15 +124,16 @@ public final class LargeObjectData {
         }
         ByteSlice key = keyOf(size / PAGE_BYTES);
         byte[] last = Arrays.copyOf(pageAt(key).toByteArray(), (int) (size % PAGE_BYTES));
-        transaction.put(key, ByteSlice.wrap(last));
+        transaction.statement().put(key, ByteSlice.wrap(last));
         deletePagesFrom(size / PAGE_BYTES + 1);
     }
 
     void deletePagesFrom(long first) {
-        try (Transaction.RowCursor pages = transaction.scan(pagesFrom(first), false, 0)) {
+        try (Transaction.RowCursor pages =
+                transaction.statement().scan(pagesFrom(first), false, 0)) {
             for (KeyValue row = pages.next(); row != null; row = pages.next()) {
                 Cancellation.step();
-                transaction.delete(row.key());
+                transaction.statement().delete(row.key());
             }
         }
     }
@@ -137,7 +146,7 @@ public final class LargeObjectData {
     }
 
     private ByteSlice pageAt(ByteSlice key) {
-        return Objects.requireNonNullElse(transaction.get(key), ByteSlice.EMPTY);
+        return Objects.requireNonNullElse(transaction.statement().get(key), ByteSlice.EMPTY);
     }
 
     private KeyRange pagesFrom(long first) {

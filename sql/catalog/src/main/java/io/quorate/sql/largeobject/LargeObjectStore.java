@@ -43,7 +43,7 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
         while (true) {
             try {
                 T result = work.get();
-                transaction.endStatement();
+                transaction.statement().checkWrites();
                 return result;
             } catch (QuorateException error) {
                 if (Restart.of(error) != Restart.NEWER_ROW) {
@@ -56,7 +56,7 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
     }
 
     public @Nullable LargeObject find(long oid) {
-        ByteSlice value = transaction.get(Section.HEADERS.key(database, oid));
+        ByteSlice value = transaction.statement().get(Section.HEADERS.key(database, oid));
         return value == null ? null : decode(value).object();
     }
 
@@ -97,16 +97,18 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
 
     /// The statement fails with 23505 if the oid is taken.
     public void create(long oid, long owner) {
-        transaction.insert(
-                Section.HEADERS.key(database, oid),
-                encode(new LargeObject(oid, owner, null)),
-                (key, _) -> duplicate(key));
-        transaction.endStatement();
+        transaction
+                .statement()
+                .insert(
+                        Section.HEADERS.key(database, oid),
+                        encode(new LargeObject(oid, owner, null)),
+                        (key, _) -> duplicate(key));
+        transaction.statement().checkWrites();
     }
 
     /// The start of the last transaction that changed the object, as the statement sees it; null if there is no such object.
     public @Nullable Timestamp lastWriter(long oid) {
-        ByteSlice value = transaction.get(Section.HEADERS.key(database, oid));
+        ByteSlice value = transaction.statement().get(Section.HEADERS.key(database, oid));
         return value == null ? null : decode(value).writer();
     }
 
@@ -120,10 +122,10 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
     /// @param expected an earlier result of [#lastWriter]; null to accept any version
     public LargeObject lock(long oid, @Nullable Timestamp expected) {
         ByteSlice key = Section.HEADERS.key(database, oid);
-        ByteSlice value = transaction.lockNewest(key, RowLock.UPDATE);
+        ByteSlice value = transaction.statement().lockNewest(key, RowLock.UPDATE);
         if (value == null) {
-            if (transaction.constraints().getNewest(key) != null) {
-                transaction.constraints().requireVisible(key);
+            if (transaction.statement().constraints().getNewest(key) != null) {
+                transaction.statement().constraints().requireVisible(key);
             }
             throw LargeObject.missing(oid);
         }
@@ -148,11 +150,15 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
                 all.filter(matches)
                         .gather(Gatherers.windowFixed(LOCK_BATCH_KEYS))
                         .forEach(batch -> {
-                            transaction.lockInOrder(
-                                    batch.stream()
-                                            .map(each -> Section.HEADERS.key(database, each.oid()))
-                                            .toList(),
-                                    RowLock.UPDATE);
+                            transaction
+                                    .statement()
+                                    .lockInOrder(
+                                            batch.stream()
+                                                    .map(each ->
+                                                            Section.HEADERS.key(
+                                                                    database, each.oid()))
+                                                    .toList(),
+                                            RowLock.UPDATE);
                             batch.forEach(change);
                         });
             }
@@ -162,16 +168,16 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
 
     /// Replaces the metadata of a locked object.
     public void put(LargeObject object) {
-        transaction.put(Section.HEADERS.key(database, object.oid()), encode(object));
+        transaction.statement().put(Section.HEADERS.key(database, object.oid()), encode(object));
     }
 
     /// Sets the comment of a locked object; null or an empty text removes it.
     public void comment(long oid, @Nullable String text) {
         ByteSlice key = Section.COMMENTS.key(database, oid);
         if (text != null && !text.isEmpty()) {
-            transaction.put(key, ByteSlice.utf8(text));
-        } else if (transaction.get(key) != null) {
-            transaction.delete(key);
+            transaction.statement().put(key, ByteSlice.utf8(text));
+        } else if (transaction.statement().get(key) != null) {
+            transaction.statement().delete(key);
         }
     }
 
@@ -179,12 +185,12 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
     public void delete(long oid) {
         data(oid).deletePagesFrom(0);
         comment(oid, null);
-        transaction.delete(Section.HEADERS.key(database, oid));
+        transaction.statement().delete(Section.HEADERS.key(database, oid));
     }
 
     private Stream<KeyValue> scan(Section section, @Nullable Long oid) {
         Transaction.RowCursor rows =
-                transaction.scan(KeyRange.prefix(section.key(database, oid)), false, 0);
+                transaction.statement().scan(KeyRange.prefix(section.key(database, oid)), false, 0);
         return Stream.iterate(
                         Optional.ofNullable(rows.next()),
                         Optional::isPresent,

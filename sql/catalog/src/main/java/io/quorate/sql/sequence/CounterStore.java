@@ -100,7 +100,7 @@ public final class CounterStore {
                     return false;
                 }
                 if (wanted == null) {
-                    transaction.delete(key(oid));
+                    transaction.statement().delete(key(oid));
                 } else {
                     put(transaction, oid, wanted);
                 }
@@ -126,11 +126,11 @@ public final class CounterStore {
     }
 
     static void put(InternalTransaction transaction, long oid, Counter counter) {
-        transaction.put(key(oid), counter.encode());
+        transaction.statement().put(key(oid), counter.encode());
     }
 
     private static @Nullable Counter get(InternalTransaction transaction, long oid) {
-        ByteSlice stored = transaction.get(key(oid));
+        ByteSlice stored = transaction.statement().get(key(oid));
         return stored == null ? null : Counter.decode(stored);
     }
 

@@ -83,7 +83,7 @@ final class NotificationLog {
         Timestamp now = oracle.next();
         long seconds = (transaction.requestBytes() + value.length()) / BYTES_PER_SECOND;
         Timestamp deadline = plus(now, Slack.stretchMillis(env, COMMIT_MILLIS) + seconds * 1000);
-        transaction.put(key(deadline, now.value()), value);
+        transaction.statement().put(key(deadline, now.value()), value);
         return new Limit(deadline, now.value());
     }
 
@@ -127,8 +127,9 @@ final class NotificationLog {
         private boolean mark() {
             try {
                 commitAlone(transaction -> {
-                    transaction.put(
-                            key(plus(deadline, COMMIT_MILLIS), order), encode(0, List.of()));
+                    transaction
+                            .statement()
+                            .put(key(plus(deadline, COMMIT_MILLIS), order), encode(0, List.of()));
                     return () -> deadline;
                 });
                 return true;
@@ -159,7 +160,7 @@ final class NotificationLog {
             boolean hasMarkers = ClusterFeature.NOTIFICATION_MARKERS.isActive(env);
             InternalTransaction transaction = begin(true);
             try {
-                Timestamp snapshot = transaction.readTimestamp();
+                Timestamp snapshot = transaction.statement().readTimestamp();
                 Timestamp next = plus(snapshot, hasMarkers ? COMMIT_MILLIS - PROMPT_MILLIS : 0);
                 Map<ByteSlice, Entry> found =
                         unseen(transaction, key(from == null ? next : from, 0));
@@ -179,7 +180,7 @@ final class NotificationLog {
             Map<ByteSlice, Entry> found = new TreeMap<>();
             List<ByteSlice> late = new ArrayList<>();
             KeyRange range = new KeyRange(start, key(Timestamp.MAX, 0));
-            try (Transaction.RowCursor rows = transaction.scan(range, false, 0)) {
+            try (Transaction.RowCursor rows = transaction.statement().scan(range, false, 0)) {
                 for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                     rowsRead.increment();
                     if (seen.contains(row.key())) {
@@ -199,7 +200,8 @@ final class NotificationLog {
             if (!late.isEmpty()) {
                 rowsRead.add(late.size());
                 transaction
-                        .getAll(late)
+                        .statement()
+                        .get(late)
                         .forEach((key, value) -> found.put(key, decode(key, value)));
             }
             return found;
@@ -214,7 +216,7 @@ final class NotificationLog {
         Timestamp end = Timestamp.of(safePoint.millis() - RETAINED_MILLIS, 0);
         KeyRange range = new KeyRange(key(Timestamp.ZERO, 0), key(end, 0));
         InternalTransaction transaction = begin(true);
-        try (Transaction.RowCursor rows = transaction.scan(range, false, 1)) {
+        try (Transaction.RowCursor rows = transaction.statement().scan(range, false, 1)) {
             return rows.next() == null ? null : range;
         } finally {
             transaction.rollback();

@@ -12,10 +12,10 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.MaterializedQuery;
+import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
@@ -84,20 +84,17 @@ final class CreateTableAs {
         if (table.query() == null) {
             return "SELECT " + fill(table, query);
         }
-        try (Execution rows = session.run(table.query().definition())) {
-            return "SELECT " + ddl.fill(table, rows, session);
-        }
+        StoredQuery definition = table.query().definition();
+        return "SELECT "
+                + new Backfill(session).fillFromQuery(table, () -> session.run(definition));
     }
 
     /// The query's functions may create and drop temporary tables, but must leave the new one as it is.
     private long fill(TableDescriptor table, Query query) {
         SchemaTransaction changes = session.changes();
         long count =
-                changes.allowingNesting(() -> {
-                    try (Execution rows = session.run(query)) {
-                        return ddl.fill(table, rows, session);
-                    }
-                });
+                changes.allowingNesting(
+                        () -> new Backfill(session).fillFromQuery(table, () -> session.run(query)));
         TableDescriptor filled = changes.known().table(table.oid());
         if (filled == null || filled.version() != table.version()) {
             throw new QuorateException(
@@ -115,7 +112,7 @@ final class CreateTableAs {
             if (table == null || !create.withData()) {
                 return tag;
             }
-            return "SELECT " + new Backfill(session).fill(table, query::next, 0);
+            return "SELECT " + new Backfill(session).fill(table, query::next);
         }
     }
 

@@ -55,7 +55,6 @@ import io.quorate.sql.ddl.table.TableBuilder;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.ddl.type.DomainChanges;
 import io.quorate.sql.ddl.type.TypeAlterations;
-import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
@@ -622,11 +621,6 @@ public final class DdlExecutor {
         TableDescriptor view = table.change().query(query).build();
         session.changes().put(view);
         return view;
-    }
-
-    /// Writes the answer of a query into a table made in this transaction; returns the number of rows.
-    public long fill(TableDescriptor table, Execution rows, DdlSession session) {
-        return materialized.fill(table, rows, session);
     }
 
     public void refresh(ObjectStatement.RefreshMaterializedView statement, DdlSession session) {

@@ -9,14 +9,13 @@ import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.ObjectStatement.RefreshMaterializedView;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.Arrays;
 import java.util.List;
 
-/// REFRESH MATERIALIZED VIEW, and the rows of CREATE TABLE … AS. A view is filled under a number that
+/// REFRESH MATERIALIZED VIEW. A view is filled under a number that
 /// nobody reads yet, and those who read it see the old answer until the change commits, CONCURRENTLY or
 /// not.
 final class MaterializedViews {
@@ -24,11 +23,6 @@ final class MaterializedViews {
 
     MaterializedViews(ClusterMeta meta) {
         this.meta = meta;
-    }
-
-    /// Writes the answer of a query into a table that nobody knows yet; returns the number of rows.
-    long fill(TableDescriptor table, Execution rows, DdlSession session) {
-        return new Backfill(session).fill(table, rows::next, rows.estimatedRows());
     }
 
     void refresh(RefreshMaterializedView statement, DdlSession session) {
@@ -50,9 +44,7 @@ final class MaterializedViews {
                         .build();
         if (statement.withData()) {
 
-            try (Execution rows = session.run(query.definition())) {
-                fill(refreshed, rows, session);
-            }
+            new Backfill(session).fillFromQuery(refreshed, () -> session.run(query.definition()));
         }
         session.changes().put(refreshed);
     }

@@ -24,7 +24,7 @@ record Hold(long backup, Timestamp at, long untilMillis) {
     private static final long REMEMBERED_MILLIS = 7 * 24 * 3_600_000L;
 
     static @Nullable Hold read(InternalTransaction transaction, long backup) {
-        ByteSlice value = transaction.get(key(backup));
+        ByteSlice value = transaction.statement().get(key(backup));
         return value == null ? null : decode(backup, value);
     }
 
@@ -39,7 +39,7 @@ record Hold(long backup, Timestamp at, long untilMillis) {
     static void forgetOld(InternalTransaction transaction) {
         for (Hold hold : all(transaction)) {
             if (hold.untilMillis < transaction.start().millis() - REMEMBERED_MILLIS) {
-                transaction.delete(key(hold.backup));
+                transaction.statement().delete(key(hold.backup));
             }
         }
     }
@@ -49,12 +49,13 @@ record Hold(long backup, Timestamp at, long untilMillis) {
         out.putByte(VERSION);
         out.putLong(at.value());
         out.putVarLong(untilMillis);
-        transaction.put(key(backup), out.toSlice());
+        transaction.statement().put(key(backup), out.toSlice());
     }
 
     private static List<Hold> all(InternalTransaction transaction) {
         List<Hold> holds = new ArrayList<>();
-        try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(PREFIX), false, 0)) {
+        try (Transaction.RowCursor rows =
+                transaction.statement().scan(KeyRange.prefix(PREFIX), false, 0)) {
             for (RegionReply.KeyValue row = rows.next(); row != null; row = rows.next()) {
                 holds.add(
                         decode(

@@ -26,13 +26,14 @@ record PartialRestoreState(
     private static final long REMEMBERED_MILLIS = 7 * 24 * 3_600_000L;
 
     static @Nullable PartialRestoreState read(InternalTransaction transaction, long id) {
-        ByteSlice value = transaction.get(key(id));
+        ByteSlice value = transaction.statement().get(key(id));
         return value == null ? null : decode(id, value);
     }
 
     static void forgetOld(InternalTransaction transaction) {
         List<ByteSlice> old = new ArrayList<>();
-        try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(PREFIX), false, 0)) {
+        try (Transaction.RowCursor rows =
+                transaction.statement().scan(KeyRange.prefix(PREFIX), false, 0)) {
             for (RegionReply.KeyValue row = rows.next(); row != null; row = rows.next()) {
                 long id = new ByteReader(row.key().slice(PREFIX.length())).getLong();
                 if (decode(id, row.value()).start().millis()
@@ -41,7 +42,7 @@ record PartialRestoreState(
                 }
             }
         }
-        old.forEach(transaction::delete);
+        old.forEach(transaction.statement()::delete);
     }
 
     PartialRestoreState finished() {
@@ -66,7 +67,7 @@ record PartialRestoreState(
         out.putVarLong(firstStorage);
         out.putVarInt(tables);
         out.putBoolean(isFinished);
-        transaction.overwrite(key(id), out.toSlice(), readAt);
+        transaction.statement().overwrite(key(id), out.toSlice(), readAt);
     }
 
     private static PartialRestoreState decode(long id, ByteSlice value) {

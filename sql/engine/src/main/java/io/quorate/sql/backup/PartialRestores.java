@@ -140,7 +140,7 @@ final class PartialRestores implements PartialRestore {
 
     private void commit(long id, SelectedPart part, DdlSession session) {
         InternalTransaction transaction = session.changes().transaction();
-        Timestamp readAt = transaction.readTimestamp();
+        Timestamp readAt = transaction.statement().readTimestamp();
         PartialRestoreState state = stateOf(id, transaction);
         if (state.isFinished() || state.tables() != part.storageCount()) {
             throw notRunning();

@@ -16,14 +16,14 @@ record RestoreProgress(Timestamp start, JobControl.Restored restored) {
 
     /// Stores this unless the restore has come further, and returns the further of the two.
     JobControl.Restored advance(InternalTransaction transaction) {
-        ByteSlice value = transaction.get(KEY);
+        ByteSlice value = transaction.statement().get(KEY);
         RestoreProgress stored = value == null ? null : Codecs.decode(CODEC, value);
         if (stored != null
                 && stored.start.equals(start)
                 && stored.restored.end().compareTo(restored.end()) >= 0) {
             return stored.restored;
         }
-        transaction.put(KEY, Codecs.encode(CODEC, this));
+        transaction.statement().put(KEY, Codecs.encode(CODEC, this));
         return restored;
     }
 }

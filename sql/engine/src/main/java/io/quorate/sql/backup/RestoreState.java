@@ -36,7 +36,7 @@ record RestoreState(BackupService.Point point, Phase phase, Timestamp start) {
 
     /// Null if no restore was begun.
     static @Nullable RestoreState read(InternalTransaction transaction) {
-        ByteSlice value = transaction.get(KEY);
+        ByteSlice value = transaction.statement().get(KEY);
         return value == null ? null : CODEC.read(new ByteReader(value));
     }
 
@@ -46,7 +46,7 @@ record RestoreState(BackupService.Point point, Phase phase, Timestamp start) {
     }
 
     static void delete(InternalTransaction transaction) {
-        transaction.delete(KEY);
+        transaction.statement().delete(KEY);
     }
 
     RestoreState in(Phase next) {
@@ -54,7 +54,7 @@ record RestoreState(BackupService.Point point, Phase phase, Timestamp start) {
     }
 
     void write(InternalTransaction transaction) {
-        transaction.put(KEY, Codecs.encode(CODEC, this));
+        transaction.statement().put(KEY, Codecs.encode(CODEC, this));
     }
 
     /// For all who come while it is not finished.

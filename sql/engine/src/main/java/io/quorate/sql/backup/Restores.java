@@ -229,7 +229,8 @@ final class Restores {
 
     /// The rows of a dropped table count, since a restored table may have the same id.
     private static boolean isEmpty(InternalTransaction transaction) {
-        try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(Keys.ROWS), false, 1)) {
+        try (Transaction.RowCursor rows =
+                transaction.statement().scan(KeyRange.prefix(Keys.ROWS), false, 1)) {
             return rows.next() == null && CatalogImage.isEmpty(transaction);
         }
     }

@@ -336,7 +336,7 @@ final class DelegateRun {
                 && results.isEmpty()
                 && request.calls().size() > 1) {
             // The snapshot that the later statements rely on. This one may have needed none.
-            transaction.readTimestamp();
+            transaction.statement().readTimestamp();
         }
         rowBytesLeft -= rows.length() + checks.length() + changes.length();
         return new Result(

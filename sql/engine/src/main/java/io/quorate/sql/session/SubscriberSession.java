@@ -283,7 +283,9 @@ public final class SubscriberSession implements AutoCloseable {
 
     private static boolean isEmpty(TableDescriptor table, SchemaTransaction changes) {
         try (Transaction.RowCursor rows =
-                changes.transaction().scan(Keys.ofIndex(table, table.primary()), false, 1)) {
+                changes.transaction()
+                        .statement()
+                        .scan(Keys.ofIndex(table, table.primary()), false, 1)) {
             return rows.next() == null;
         }
     }

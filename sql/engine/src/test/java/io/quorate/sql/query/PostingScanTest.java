@@ -15,7 +15,6 @@ import io.quorate.sql.inverted.TermSearch;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.testing.Tier;
-import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -33,7 +32,7 @@ final class PostingScanTest {
     private static final int TERMS = 16;
 
     private final SimRandom random = new SimRandom(seed());
-    private final InternalTransaction transaction = new WithoutLocks(new MemoryTransaction());
+    private final WithoutLocks transaction = new WithoutLocks(new MemoryTransaction());
     private final NodeMemory memory = new NodeMemory(64 << 20, 64 << 20);
     private final TemporaryFiles files = new TemporaryFiles(new SimDisk(random), new Metrics());
 

@@ -36,7 +36,6 @@ import io.quorate.sql.script.MemoryDisk;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.encoding.TypeText;
-import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -48,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 final class TestDatabase {
     static final Functions FUNCTIONS = Functions.builtin();
 
-    private final InternalTransaction transaction = new WithoutLocks(new MemoryTransaction());
+    private final WithoutLocks transaction = new WithoutLocks(new MemoryTransaction());
     private final List<TableDescriptor> tables = new ArrayList<>();
     private final Planner planner = new Planner();
     private final TemporaryFiles files = new TemporaryFiles(new MemoryDisk(), new Metrics());

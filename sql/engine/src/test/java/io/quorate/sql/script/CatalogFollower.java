@@ -42,9 +42,14 @@ public final class CatalogFollower {
 
     private Catalog read(Function<InternalTransaction, Catalog> reading) {
         InternalTransaction transaction =
-                transactions.begin(
-                        new TransactionOptions(
-                                Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, true, false, 0));
+                InternalTransaction.of(
+                        transactions.begin(
+                                new TransactionOptions(
+                                        Isolation.READ_COMMITTED,
+                                        LockMode.PESSIMISTIC,
+                                        true,
+                                        false,
+                                        0)));
         try {
             return reading.apply(transaction);
         } finally {

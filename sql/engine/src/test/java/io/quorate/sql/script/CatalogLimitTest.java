@@ -68,18 +68,19 @@ class CatalogLimitTest {
                     .putComment(new CommentTarget(CommentTarget.RELATION, table, column), LONG);
         }
         InternalTransaction transaction =
-                node.store()
-                        .begin(
-                                new TransactionOptions(
-                                        Isolation.READ_COMMITTED,
-                                        LockMode.OPTIMISTIC,
-                                        false,
-                                        false,
-                                        0));
+                InternalTransaction.of(
+                        node.store()
+                                .begin(
+                                        new TransactionOptions(
+                                                Isolation.READ_COMMITTED,
+                                                LockMode.OPTIMISTIC,
+                                                false,
+                                                false,
+                                                0)));
         edits.writeTo(
                 transaction,
                 small.version() + 1,
-                transaction.readTimestamp(),
+                transaction.statement().readTimestamp(),
                 VersionRange.SUPPORTED.newest());
         transaction.commit(Timestamp.MAX);
 

@@ -17,6 +17,7 @@ import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.InternalTransaction.Nesting;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -69,15 +70,14 @@ public final class MemoryStore implements TransactionManager {
     }
 
     @Override
-    public InternalTransaction begin(TransactionOptions options) {
+    public Transaction begin(TransactionOptions options) {
         return new MemoryTransaction(
-                tick(), options.autocommit() || options.lockMode() == LockMode.OPTIMISTIC)
-        .new Internal();
+                tick(), options.autocommit() || options.lockMode() == LockMode.OPTIMISTIC);
     }
 
     @Override
-    public InternalTransaction readAt(Timestamp snapshot) {
-        return new MemoryTransaction(snapshot, true).new Internal();
+    public Transaction readAt(Timestamp snapshot) {
+        return new MemoryTransaction(snapshot, true);
     }
 
     @Override
@@ -85,7 +85,7 @@ public final class MemoryStore implements TransactionManager {
         return Outcome.COMMITTED;
     }
 
-    private final class MemoryTransaction implements Transaction {
+    private final class MemoryTransaction implements InternalTransaction.Wrapper {
         private final Timestamp start;
         private final boolean isOptimistic;
         // Empty for a deleted key.
@@ -135,6 +135,11 @@ public final class MemoryStore implements TransactionManager {
             }
         }
 
+        @Override
+        public InternalTransaction unwrap() {
+            return new Internal();
+        }
+
         /// Adds nested statements.
         private final class Internal extends WithoutLocks {
             Internal() {
@@ -143,7 +148,7 @@ public final class MemoryStore implements TransactionManager {
 
             /// Hides nothing from the suspended statement: simulations test that.
             @Override
-            public Runnable suspendStatement(Nesting nesting) {
+            public Runnable nest(Nesting nesting) {
                 TreeMap<ByteSlice, Optional<ByteSlice>> outer = atStatement;
                 TreeMap<ByteSlice, Optional<ByteSlice>> outerEarlier = earlier;
                 earlier = nesting == Nesting.SAME_VIEW ? atStatement : null;

@@ -11,7 +11,7 @@ import io.quorate.sql.exclusion.ExclusionIndex.Entry;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.encoding.TypeText;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
@@ -27,7 +27,7 @@ public final class Conflict {
     ///
     /// @param hiddenColumns computes a row's index expressions
     public record Display(
-            InternalTransaction transaction,
+            StatementAccess statement,
             Consumer<@Nullable Object[]> hiddenColumns,
             Schema schema,
             SessionFormat format) {}
@@ -81,7 +81,7 @@ public final class Conflict {
 
     private String describe(Entry entry, Display display) {
         TableDescriptor table = index.rows().table();
-        ByteSlice stored = display.transaction().get(entry.rowKey());
+        ByteSlice stored = display.statement().get(entry.rowKey());
         if (stored == null) {
             // This transaction deleted an older version of the row, so it cannot commit.
             throw new QuorateException(

@@ -10,7 +10,7 @@ import io.quorate.sql.exclusion.ExclusionIndex.Entry;
 import io.quorate.sql.exclusion.ExclusionIndex.Values;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.ConstraintAccess;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,13 +32,13 @@ public final class ExclusionChecker {
     /// A new row's entry and its two neighbours.
     private static final int WINDOW_ENTRIES = 3;
 
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
     private final ConstraintAccess constraints;
     private long guardedRows;
 
-    public ExclusionChecker(InternalTransaction transaction) {
-        this.transaction = transaction;
-        constraints = transaction.constraints();
+    public ExclusionChecker(StatementAccess statement) {
+        this.statement = statement;
+        constraints = statement.constraints();
     }
 
     /// Throws 23P01 if the rows that the transaction has written violate the constraint.
@@ -176,15 +176,15 @@ public final class ExclusionChecker {
     private Transaction.RowCursor scanAround(ExclusionIndex index, Values row) {
         KeyRange group = index.entriesOf(row.group());
         if (!index.isDisjoint()) {
-            return transaction.scan(group, false, 0);
+            return statement.scan(group, false, 0);
         }
         ByteSlice start;
         try (Transaction.RowCursor before =
-                transaction.scan(new KeyRange(group.start(), row.position()), true, 1)) {
+                statement.scan(new KeyRange(group.start(), row.position()), true, 1)) {
             KeyValue previous = before.next();
             start = previous == null ? row.position() : previous.key();
         }
-        return transaction.scan(new KeyRange(start, group.end()), false, WINDOW_ENTRIES);
+        return statement.scan(new KeyRange(start, group.end()), false, WINDOW_ENTRIES);
     }
 
     private static boolean hasRowOf(ByteSlice group, Deque<Values> left) {

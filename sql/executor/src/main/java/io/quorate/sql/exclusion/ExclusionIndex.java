@@ -14,7 +14,7 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.value.Multirange;
 import io.quorate.sql.type.value.Range;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -81,10 +81,10 @@ public final class ExclusionIndex {
     }
 
     /// Reads the whole index; null if the constraint holds.
-    public @Nullable Conflict findConflict(InternalTransaction transaction) {
+    public @Nullable Conflict findConflict(StatementAccess statement) {
         Sweep sweep = new Sweep(this);
         try (Transaction.RowCursor cursor =
-                transaction.scan(Keys.ofIndex(rows.table(), descriptor), false, 0)) {
+                statement.scan(Keys.ofIndex(rows.table(), descriptor), false, 0)) {
             for (KeyValue stored = cursor.next(); stored != null; stored = cursor.next()) {
                 Cancellation.step();
                 Conflict conflict = sweep.add(stored);

@@ -1,7 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.txn.internal.InternalTransaction.InternalView;
+import io.quorate.txn.internal.TxnStatement.InternalView;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a plan. A change is done, whole, by the first call of [#next].

@@ -13,7 +13,7 @@ import io.quorate.sql.exec.runtime.Run;
 import io.quorate.sql.exec.scan.KeyRanges;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
-import io.quorate.txn.internal.InternalTransaction.InternalView;
+import io.quorate.txn.internal.TxnStatement.InternalView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

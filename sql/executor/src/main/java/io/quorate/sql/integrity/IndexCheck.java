@@ -12,7 +12,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a secondary index with its table. Every row's entries are looked up, and then the entries are
@@ -22,15 +22,15 @@ final class IndexCheck {
     private final TableRows rows;
     private final IndexDescriptor index;
     private final int[] positions;
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
     private long expectedEntries;
 
-    IndexCheck(CheckedRows table, IndexDescriptor index, InternalTransaction transaction) {
+    IndexCheck(CheckedRows table, IndexDescriptor index, StatementAccess statement) {
         this.table = table;
         this.rows = table.rows();
         this.index = index;
         this.positions = table.table().positionsOf(index);
-        this.transaction = transaction;
+        this.statement = statement;
     }
 
     void expectEntry(CheckedRows.Row row, Lookups lookups) {
@@ -123,12 +123,12 @@ final class IndexCheck {
     }
 
     private Transaction.RowCursor scan() {
-        return transaction.scan(Keys.ofIndex(table.table(), index), false, 0);
+        return statement.scan(Keys.ofIndex(table.table(), index), false, 0);
     }
 
     private boolean isBackedByRow(ByteSlice key, ByteSlice value) {
         ByteSlice rowKey = rowKeyOf(key, value);
-        ByteSlice stored = transaction.get(rowKey);
+        ByteSlice stored = statement.get(rowKey);
         if (stored == null) {
             return false;
         }

@@ -3,7 +3,7 @@ package io.quorate.sql.integrity;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.exec.scan.KeyReader;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -20,8 +20,8 @@ final class Lookups {
     private final List<Lookup> pending = new ArrayList<>();
     private long bytes;
 
-    Lookups(InternalTransaction transaction) {
-        this.reader = new KeyReader(transaction);
+    Lookups(StatementAccess statement) {
+        this.reader = new KeyReader(statement);
     }
 
     /// @param retainedBytes about how much `verifier` keeps alive

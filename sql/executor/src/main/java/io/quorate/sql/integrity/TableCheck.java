@@ -16,7 +16,7 @@ import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks tables at the read timestamp of a transaction, holding one page of rows and one batch of lookups.
 public final class TableCheck {
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
     private final Schema schema;
     private final SessionFormat format;
 
@@ -33,12 +33,12 @@ public final class TableCheck {
 
     /// @param partitions gives those of a partitioned table
     public TableCheck(
-            InternalTransaction transaction,
+            StatementAccess statement,
             Schema schema,
             SessionFormat format,
             Function<TableDescriptor, TableTree> partitions) {
         this.partitions = partitions;
-        this.transaction = transaction;
+        this.statement = statement;
         this.schema = schema;
         this.format = format;
     }
@@ -53,17 +53,17 @@ public final class TableCheck {
         List<IndexCheck> indexes =
                 table.secondary().stream()
                         .filter(index -> !index.isBeingBuilt())
-                        .map(index -> new IndexCheck(rows, index, transaction))
+                        .map(index -> new IndexCheck(rows, index, statement))
                         .toList();
         List<ForeignKeyCheck> foreignKeys =
                 table.foreignKeys().stream()
                         .filter(ForeignKeyDescriptor::validated)
                         .map(key -> new ForeignKeyCheck(rows, key, schema, partitions))
                         .toList();
-        Lookups lookups = new Lookups(transaction);
+        Lookups lookups = new Lookups(statement);
         BadRows bad = new BadRows();
         try (Transaction.RowCursor cursor =
-                transaction.scan(Keys.ofIndex(table, table.primary()), false, 0)) {
+                statement.scan(Keys.ofIndex(table, table.primary()), false, 0)) {
             for (KeyValue stored = cursor.next(); stored != null; stored = cursor.next()) {
                 Cancellation.step();
                 CheckedRows.Row row;
@@ -92,7 +92,7 @@ public final class TableCheck {
             CheckedRows rows,
             IndexDescriptor index,
             UnaryOperator<@Nullable Object[]> revalidation) {
-        Conflict conflict = new ExclusionIndex(rows.rows(), index).findConflict(transaction);
+        Conflict conflict = new ExclusionIndex(rows.rows(), index).findConflict(statement);
         if (conflict == null) {
             return;
         }
@@ -102,7 +102,7 @@ public final class TableCheck {
         throw rows.corrupt("exclusion constraint \"" + index.name() + "\" is violated")
                 .withDetail(
                         conflict.detail(
-                                new Conflict.Display(transaction, hiddenColumns, schema, format)))
+                                new Conflict.Display(statement, hiddenColumns, schema, format)))
                 .withObject(ErrorObject.ofConstraint(table.schema(), table.name(), index.name()));
     }
 }

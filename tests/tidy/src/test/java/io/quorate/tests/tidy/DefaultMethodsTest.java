@@ -15,8 +15,6 @@ import org.junit.jupiter.api.Test;
 /// Released interfaces grow by default methods, which the compiler lets an implementation forget. Ours must not.
 class DefaultMethodsTest {
     private static final String TRANSACTION = "io.quorate.txn.api.Transaction";
-    private static final String INTERNAL_TRANSACTION =
-            "io.quorate.txn.internal.InternalTransaction";
 
     private static final List<String> RELEASED =
             List.of(
@@ -59,19 +57,17 @@ class DefaultMethodsTest {
                 }
             }
         }
-        assertThat(wrappers).contains("SeveralChanges", "ClusterEnv");
+        assertThat(wrappers).contains("ClusterEnv");
         assertThat(dropped).isEmpty();
     }
 
     @Test
     void ourTransactionsInheritNoDefaultThatLosesMeaning() {
         JavaClass released = classes.get(TRANSACTION);
-        assertThat(inheritedDefaults(released, classes.get(INTERNAL_TRANSACTION)))
-                .containsExactlyInAnyOrder(
-                        TRANSACTION + ".scanEach(java.util.List, int)",
-                        TRANSACTION + ".scanFronts(java.util.List, int)");
         assertThat(released.getAllSubclasses())
-                .allMatch(type -> type.isAssignableTo(INTERNAL_TRANSACTION));
+                .filteredOn(type -> !type.isInterface())
+                .isNotEmpty()
+                .allSatisfy(type -> assertThat(inheritedDefaults(released, type)).isEmpty());
     }
 
     private static List<String> inheritedDefaults(JavaClass released, JavaClass type) {

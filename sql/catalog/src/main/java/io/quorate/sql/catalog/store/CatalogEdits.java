@@ -69,12 +69,20 @@ public final class CatalogEdits {
     public void writeTo(
             InternalTransaction transaction, long version, Timestamp readAt, int clusterVersion) {
         SortedMap<ByteSlice, Edit> rows = lastByKey();
-        rows.forEach((key, edit) -> transaction.overwrite(key, edit.value(), readAt));
-        transaction.overwrite(
-                CatalogStore.VERSION_KEY, new VersionRow(version, clusterVersion).encode(), readAt);
-        transaction.overwrite(CatalogRow.CHANGES.key(version), writeKeys(rows.keySet()), readAt);
+        rows.forEach((key, edit) -> transaction.statement().overwrite(key, edit.value(), readAt));
+        transaction
+                .statement()
+                .overwrite(
+                        CatalogStore.VERSION_KEY,
+                        new VersionRow(version, clusterVersion).encode(),
+                        readAt);
+        transaction
+                .statement()
+                .overwrite(CatalogRow.CHANGES.key(version), writeKeys(rows.keySet()), readAt);
         if (version > VERSIONS_NOTED) {
-            transaction.overwrite(CatalogRow.CHANGES.key(version - VERSIONS_NOTED), null, readAt);
+            transaction
+                    .statement()
+                    .overwrite(CatalogRow.CHANGES.key(version - VERSIONS_NOTED), null, readAt);
         }
     }
 

@@ -47,19 +47,22 @@ public final class CatalogImage {
         for (DatabaseDescriptor initial : DatabaseDescriptor.INITIAL) {
             DatabaseDescriptor database = catalog.database(initial.oid());
             if (database != null) {
-                transaction.put(
-                        CatalogRow.DATABASES.key(database.oid()),
-                        DatabaseCodec.write(
-                                database.withOptions(
-                                        database.connectionLimit(),
-                                        allowed && initial.allowsConnections(),
-                                        database.isTemplate())));
+                transaction
+                        .statement()
+                        .put(
+                                CatalogRow.DATABASES.key(database.oid()),
+                                DatabaseCodec.write(
+                                        database.withOptions(
+                                                database.connectionLimit(),
+                                                allowed && initial.allowsConnections(),
+                                                database.isTemplate())));
             }
         }
         putVersion(
                 transaction,
                 catalog.version() + 1,
-                VersionRow.decode(transaction.get(CatalogStore.VERSION_KEY)).clusterVersion());
+                VersionRow.decode(transaction.statement().get(CatalogStore.VERSION_KEY))
+                        .clusterVersion());
     }
 
     /// Replaces the catalog by the rows of another cluster's, at a version above those of both. The first superuser keeps
@@ -68,11 +71,11 @@ public final class CatalogImage {
             CatalogStore store, InternalTransaction transaction, Map<ByteSlice, ByteSlice> rows) {
         VersionRow source = VersionRow.decode(rows.get(CatalogStore.VERSION_KEY));
         long version = Math.max(store.version(transaction), source.schemaVersion());
-        ByteSlice ownSuperuser = transaction.get(SUPERUSER_KEY);
-        objectKeys(transaction).forEach(transaction::delete);
+        ByteSlice ownSuperuser = transaction.statement().get(SUPERUSER_KEY);
+        objectKeys(transaction).forEach(transaction.statement()::delete);
         for (Map.Entry<ByteSlice, ByteSlice> row : rows.entrySet()) {
             if (isObject(row.getKey())) {
-                transaction.put(row.getKey(), row.getValue());
+                transaction.statement().put(row.getKey(), row.getValue());
             }
         }
         ScramVerifier password =
@@ -80,7 +83,9 @@ public final class CatalogImage {
         if (ownSuperuser != null && password != null) {
             RoleDescriptor superuser =
                     RoleCodec.readRole(rows.getOrDefault(SUPERUSER_KEY, ownSuperuser));
-            transaction.put(SUPERUSER_KEY, RoleCodec.write(superuser.withPassword(password)));
+            transaction
+                    .statement()
+                    .put(SUPERUSER_KEY, RoleCodec.write(superuser.withPassword(password)));
         }
         putVersion(transaction, version + 1, source.clusterVersion());
     }
@@ -101,7 +106,7 @@ public final class CatalogImage {
 
     private static List<ByteSlice> objectKeys(InternalTransaction transaction) {
         List<ByteSlice> keys = new ArrayList<>();
-        try (Transaction.RowCursor rows = transaction.scan(ALL, false, 0)) {
+        try (Transaction.RowCursor rows = transaction.statement().scan(ALL, false, 0)) {
             for (RegionReply.KeyValue row = rows.next(); row != null; row = rows.next()) {
                 if (isObject(row.key())) {
                     keys.add(row.key());
@@ -121,6 +126,8 @@ public final class CatalogImage {
 
     private static void putVersion(
             InternalTransaction transaction, long version, int clusterVersion) {
-        transaction.put(CatalogStore.VERSION_KEY, new VersionRow(version, clusterVersion).encode());
+        transaction
+                .statement()
+                .put(CatalogStore.VERSION_KEY, new VersionRow(version, clusterVersion).encode());
     }
 }

@@ -69,13 +69,13 @@ public final class CatalogStore {
 
     /// The version of the schema in the transaction's snapshot, which [#load] would read.
     public long version(InternalTransaction transaction) {
-        ByteSlice value = transaction.get(VERSION_KEY);
+        ByteSlice value = transaction.statement().get(VERSION_KEY);
         return value == null ? 0 : version(value);
     }
 
     /// The cluster version of the last schema change in the transaction's snapshot; 0 before version 4.
     public static int clusterVersion(InternalTransaction transaction) {
-        return VersionRow.decode(transaction.get(VERSION_KEY)).clusterVersion();
+        return VersionRow.decode(transaction.statement().get(VERSION_KEY)).clusterVersion();
     }
 
     /// The key of a table's descriptor, which every change of the table writes.
@@ -145,7 +145,7 @@ public final class CatalogStore {
         StoredCatalog objects = new StoredCatalog(Catalog.initial(systemViews), similar);
         long version = 0;
         for (KeyRange part : DESCRIPTORS) {
-            try (Transaction.RowCursor cursor = transaction.scan(part, false, 0)) {
+            try (Transaction.RowCursor cursor = transaction.statement().scan(part, false, 0)) {
                 for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
                     if (row.key().equals(VERSION_KEY)) {
                         version = version(row.value());
@@ -180,7 +180,8 @@ public final class CatalogStore {
     public Catalog loadNext(InternalTransaction transaction, Catalog known) {
         long next = known.version() + 1;
         ByteSlice changesKey = CatalogRow.CHANGES.key(next);
-        Map<ByteSlice, ByteSlice> found = transaction.getAll(List.of(changesKey, VERSION_KEY));
+        Map<ByteSlice, ByteSlice> found =
+                transaction.statement().get(List.of(changesKey, VERSION_KEY));
         ByteSlice changes = found.get(changesKey);
         ByteSlice stored = found.get(VERSION_KEY);
         if (changes == null || stored == null || version(stored) != next) {
@@ -192,7 +193,7 @@ public final class CatalogStore {
     private static Catalog loadChanged(
             InternalTransaction transaction, Catalog known, Set<ByteSlice> changed, long version) {
         StoredCatalog objects = new StoredCatalog(known, known);
-        var values = transaction.getAll(List.copyOf(changed));
+        var values = transaction.statement().get(List.copyOf(changed));
         changed.forEach(key -> objects.take(key, values.get(key)));
         return objects.catalog(version);
     }
@@ -208,7 +209,7 @@ public final class CatalogStore {
         long seen = from;
         KeyRange notes =
                 new KeyRange(CatalogRow.CHANGES.key(from + 1), CatalogRow.CHANGES.key(until + 1));
-        try (Transaction.RowCursor cursor = transaction.scan(notes, false, 0)) {
+        try (Transaction.RowCursor cursor = transaction.statement().scan(notes, false, 0)) {
             for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
                 changed.addAll(CatalogEdits.readKeys(row.value()));
                 seen++;

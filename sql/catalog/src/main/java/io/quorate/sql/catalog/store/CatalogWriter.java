@@ -47,7 +47,7 @@ public final class CatalogWriter {
         write(CatalogRow.DATABASES.key(oid), isInitial ? DatabaseCodec.write(null) : null);
         List<ByteSlice> keys = new ArrayList<>();
         for (KeyRange range : DatabaseRanges.of(oid)) {
-            try (Transaction.RowCursor rows = reader.scan(range, false, 0)) {
+            try (Transaction.RowCursor rows = reader.statement().scan(range, false, 0)) {
                 for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                     keys.add(row.key());
                 }

@@ -20,7 +20,7 @@ public final class DestroyedStorage {
 
     /// Storage that lost its name, or got its first row, at or after this timestamp is whole.
     public static Timestamp read(InternalTransaction reader) {
-        ByteSlice value = reader.get(KEY);
+        ByteSlice value = reader.statement().get(KEY);
         if (value == null) {
             return Timestamp.ZERO;
         }
@@ -38,6 +38,6 @@ public final class DestroyedStorage {
         ByteWriter out = new ByteWriter(16);
         out.putByte(FORM);
         out.putLong(safePoint.value());
-        transaction.overwrite(KEY, out.toSlice(), readAt);
+        transaction.statement().overwrite(KEY, out.toSlice(), readAt);
     }
 }

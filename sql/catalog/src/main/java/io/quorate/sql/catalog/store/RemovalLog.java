@@ -84,7 +84,7 @@ public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
                 entry.columns().forEach(out::putVarInt);
             }
         }
-        transaction.overwrite(KEY, out.toSlice(), readAt);
+        transaction.statement().overwrite(KEY, out.toSlice(), readAt);
     }
 
     /// Offers the commits that are still kept, newest first, and returns the first answer; null if there is none.

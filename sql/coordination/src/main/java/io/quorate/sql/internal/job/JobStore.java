@@ -16,6 +16,7 @@ import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,14 +73,14 @@ final class JobStore {
                                 transaction.start().millis() + duration.toMillis(),
                                 0,
                                 ByteSlice.EMPTY);
-                transaction.put(pauseKey(key), Codecs.encode(CODEC, row));
+                transaction.statement().put(pauseKey(key), Codecs.encode(CODEC, row));
             });
         }
     }
 
-    private static void deleteExpired(Transaction transaction) {
+    private static void deleteExpired(InternalTransaction transaction) {
         List<ByteSlice> expired = new ArrayList<>();
-        try (Transaction.RowCursor rows = transaction.scan(ROWS, false, 0)) {
+        try (Transaction.RowCursor rows = transaction.statement().scan(ROWS, false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 if (Codecs.decode(CODEC, row.value()).expiryMillis()
                         < transaction.start().millis()) {
@@ -87,11 +88,11 @@ final class JobStore {
                 }
             }
         }
-        expired.forEach(transaction::delete);
+        expired.forEach(transaction.statement()::delete);
     }
 
-    private static @Nullable Row read(Transaction transaction, ByteSlice key) {
-        ByteSlice value = transaction.get(key);
+    private static @Nullable Row read(InternalTransaction transaction, ByteSlice key) {
+        ByteSlice value = transaction.statement().get(key);
         return value == null ? null : Codecs.decode(CODEC, value);
     }
 
@@ -99,7 +100,7 @@ final class JobStore {
         return ByteSlice.utf8("jp" + key);
     }
 
-    private void run(Consumer<Transaction> body) {
+    private void run(Consumer<InternalTransaction> body) {
         call(transaction -> {
             body.accept(transaction);
             return true;
@@ -107,9 +108,9 @@ final class JobStore {
     }
 
     /// Runs an idempotent transaction, again after a conflict or an unknown outcome.
-    private <T> T call(Function<Transaction, T> body) {
+    private <T> T call(Function<InternalTransaction, T> body) {
         for (int attempt = 1; ; attempt++) {
-            Transaction transaction = transactions.begin(OPTIONS);
+            InternalTransaction transaction = transactions.begin(OPTIONS);
             try {
                 T result = body.apply(transaction);
                 if (transaction.hasWrites()) {

@@ -15,6 +15,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exclusion.Conflict;
 import io.quorate.sql.exclusion.ExclusionIndex;
+import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.backfill.BuildOwner;
 import io.quorate.sql.exec.backfill.BuildPlan;
 import io.quorate.sql.exec.backfill.RowMapping;
@@ -68,7 +69,8 @@ public final class Backfill {
     /// Whether a table that nobody else writes to has a row. Cheaper than planning a query over it.
     public static boolean hasRows(TableDescriptor table, SchemaTransaction changes) {
         KeyRange range = Keys.ofIndex(table, table.primary());
-        try (Transaction.RowCursor cursor = changes.transaction().scan(range, false, 1)) {
+        try (Transaction.RowCursor cursor =
+                changes.transaction().statement().scan(range, false, 1)) {
             return cursor.next() != null;
         }
     }
@@ -78,7 +80,9 @@ public final class Backfill {
             TableDescriptor table, SchemaTransaction changes, Consumer<@Nullable Object[]> check) {
         TableRows rows = new TableRows(table);
         try (Transaction.RowCursor cursor =
-                changes.transaction().scan(Keys.ofIndex(table, table.primary()), false, 0)) {
+                changes.transaction()
+                        .statement()
+                        .scan(Keys.ofIndex(table, table.primary()), false, 0)) {
             for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
                 Cancellation.step();
                 check.accept(rows.decode(row.key(), row.value()));
@@ -91,11 +95,12 @@ public final class Backfill {
             TableDescriptor table, IndexDescriptor index, DdlSession session) {
         SchemaTransaction changes = session.changes();
         Conflict conflict =
-                new ExclusionIndex(new TableRows(table), index).findConflict(changes.transaction());
+                new ExclusionIndex(new TableRows(table), index)
+                        .findConflict(changes.transaction().statement());
         if (conflict != null) {
             throw conflict.ofExistingRows(
                     new Conflict.Display(
-                            changes.transaction(),
+                            changes.transaction().statement(),
                             session.hiddenColumns(table),
                             changes.known(),
                             session.format()));
@@ -186,15 +191,28 @@ public final class Backfill {
 
     /// Writes the rows of a query into an empty table, as a job if they are many. Returns their number.
     ///
+    /// @param query starts it. No statement begins after that, so its stable functions read its snapshot
+    public long fillFromQuery(TableDescriptor table, Supplier<Execution> query) {
+        Consumer<@Nullable Object[]> hiddenColumns = session.hiddenColumns(table);
+        try (Execution rows = query.get()) {
+            return fill(table, rows::next, hiddenColumns, rows.estimatedRows());
+        }
+    }
+
+    /// The same for rows that another transaction reads.
+    public long fill(TableDescriptor table, Supplier<@Nullable Object @Nullable []> source) {
+        return fill(table, source, session.hiddenColumns(table), 0);
+    }
+
     /// @param rowsTotal an estimate; 0 if unknown
-    public long fill(
-            TableDescriptor table, Supplier<@Nullable Object @Nullable []> source, long rowsTotal) {
+    private long fill(
+            TableDescriptor table,
+            Supplier<@Nullable Object @Nullable []> source,
+            Consumer<@Nullable Object[]> hiddenColumns,
+            long rowsTotal) {
         Filling filling =
                 new Filling(
-                        table,
-                        source,
-                        session.hiddenColumns(table),
-                        captured.of(table, schema, format::names));
+                        table, source, hiddenColumns, captured.of(table, schema, format::names));
         LoadJob job =
                 session.jobs()
                         .load(

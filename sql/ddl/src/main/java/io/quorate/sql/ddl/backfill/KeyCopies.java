@@ -33,7 +33,8 @@ public final class KeyCopies {
 
     private static void copy(
             InternalTransaction source, ByteSlice from, ByteSlice to, KeySink target) {
-        try (Transaction.RowCursor rows = source.scan(KeyRange.prefix(from), false, 0)) {
+        try (Transaction.RowCursor rows =
+                source.statement().scan(KeyRange.prefix(from), false, 0)) {
             for (RegionReply.KeyValue row = rows.next(); row != null; row = rows.next()) {
                 target.add(to.concat(row.key().slice(from.length())), row.value(), null);
                 target.sendIfFull();

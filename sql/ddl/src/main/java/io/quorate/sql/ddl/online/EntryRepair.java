@@ -57,7 +57,7 @@ final class EntryRepair {
         InternalTransaction transaction = schemas.beginOptimistic();
         try {
             transaction.setLockTimeout(LOCK_TIMEOUT_MILLIS);
-            List<@Nullable ByteSlice> stored = KeyReader.tryRead(transaction, batch);
+            List<@Nullable ByteSlice> stored = KeyReader.tryRead(transaction.statement(), batch);
             if (stored == null) {
                 batchRows = Math.max(1, batch.size() / 4);
                 return true;
@@ -106,11 +106,12 @@ final class EntryRepair {
 
     /// Entries are never stale, so one that names another row proves a duplicate in this snapshot.
     private void writeMissing(InternalTransaction transaction, Map<ByteSlice, Wanted> wanted) {
-        Map<ByteSlice, ByteSlice> present = transaction.getAll(List.copyOf(wanted.keySet()));
+        Map<ByteSlice, ByteSlice> present =
+                transaction.statement().get(List.copyOf(wanted.keySet()));
         wanted.forEach((key, each) -> {
             ByteSlice value = present.get(key);
             if (value == null) {
-                transaction.put(key, each.entry().value());
+                transaction.statement().put(key, each.entry().value());
             } else if (!rows.rowKeyOf(key, value).equals(each.rowKey())) {
                 throw rows.duplicate(each.rowKey(), each.rowValue());
             }

@@ -27,7 +27,7 @@ record JobRecord(long replaces, ByteSlice nextKey, long rowsDone) {
 
     /// A build without a record starts from the first row.
     static JobRecord read(InternalTransaction transaction, long index) {
-        ByteSlice value = transaction.get(key(index));
+        ByteSlice value = transaction.statement().get(key(index));
         if (value == null) {
             return begun(0);
         }
@@ -35,13 +35,14 @@ record JobRecord(long replaces, ByteSlice nextKey, long rowsDone) {
     }
 
     void write(InternalTransaction transaction, long index) {
-        transaction.put(key(index), Codecs.encode(CODEC, this));
+        transaction.statement().put(key(index), Codecs.encode(CODEC, this));
     }
 
     /// Deletes the records of the indexes that are not being built.
     static void deleteUnless(InternalTransaction transaction, LongPredicate isBeingBuilt) {
         List<ByteSlice> keys = new ArrayList<>();
-        try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(PREFIX), false, 0)) {
+        try (Transaction.RowCursor rows =
+                transaction.statement().scan(KeyRange.prefix(PREFIX), false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 if (!isBeingBuilt.test(
                         new ByteReader(row.key().slice(PREFIX.length())).getLong())) {
@@ -49,7 +50,7 @@ record JobRecord(long replaces, ByteSlice nextKey, long rowsDone) {
                 }
             }
         }
-        keys.forEach(transaction::delete);
+        keys.forEach(transaction.statement()::delete);
     }
 
     private static ByteSlice key(long index) {

@@ -29,7 +29,7 @@ final class SplitPoints {
         List<ByteSlice> sample = new ArrayList<>();
         ByteSlice last = range.start();
         long seen = 0;
-        try (Transaction.RowCursor cursor = transaction.scan(range, false, 0)) {
+        try (Transaction.RowCursor cursor = transaction.statement().scan(range, false, 0)) {
             for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
                 Cancellation.step();
                 // A copy does not keep the row's page alive.

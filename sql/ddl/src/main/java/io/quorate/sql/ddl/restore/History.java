@@ -47,7 +47,8 @@ public record History(
 
         /// Any database at the same timestamp.
         RestoreSource sourceOf(long database) {
-            return new RestoreSource(schema.catalog().schema(database), history, reader::get);
+            return new RestoreSource(
+                    schema.catalog().schema(database), history, reader.statement()::get);
         }
 
         @Override
@@ -170,7 +171,7 @@ public record History(
     SequencePosition storedPositionOf(SequenceDescriptor sequence) {
         InternalTransaction reader = schemas.begin(true);
         try {
-            return CounterStore.positionIn(reader::get, sequence);
+            return CounterStore.positionIn(reader.statement()::get, sequence);
         } finally {
             reader.rollback();
         }

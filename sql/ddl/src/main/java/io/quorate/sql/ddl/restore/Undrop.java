@@ -183,7 +183,7 @@ final class Undrop {
         InternalTransaction transaction = changes.transaction();
         if (!changes.keepsSnapshot()) {
             transaction.beginStatement();
-        } else if (transaction.readTimestamp().isBefore(dropped)) {
+        } else if (transaction.statement().readTimestamp().isBefore(dropped)) {
             throw SchemaPin.schemaChanged();
         }
     }

@@ -139,7 +139,7 @@ public final class LargeObjectChanges {
                     }
                 };
         return changes.keepsSnapshot()
-                ? transaction.constraints().atLatest(read)
+                ? transaction.statement().constraints().atLatest(read)
                 : store.inStatement(read);
     }
 

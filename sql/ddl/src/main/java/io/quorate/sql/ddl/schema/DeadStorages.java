@@ -55,7 +55,7 @@ public final class DeadStorages implements Graveyard {
     public List<KeyRange> deadSince(Timestamp safePoint) {
         InternalTransaction transaction = schemas.begin(true);
         try {
-            Timestamp now = transaction.readTimestamp();
+            Timestamp now = transaction.statement().readTimestamp();
             Set<ByteSlice> unknown = prefixes(transaction);
             permanent.retainAll(unknown);
             Catalog catalog = schemas.store().load(transaction);
@@ -117,7 +117,7 @@ public final class DeadStorages implements Graveyard {
         }
         InternalTransaction writer = schemas.beginOptimistic();
         try {
-            DestroyedStorage.write(writer, safePoint, reader.readTimestamp());
+            DestroyedStorage.write(writer, safePoint, reader.statement().readTimestamp());
             writer.commit(Timestamp.MAX);
         } finally {
             writer.rollback();
@@ -141,7 +141,7 @@ public final class DeadStorages implements Graveyard {
         ByteSlice from = ROWS.start();
         while (from != null) {
             try (Transaction.RowCursor rows =
-                    transaction.scan(new KeyRange(from, ROWS.end()), false, 1)) {
+                    transaction.statement().scan(new KeyRange(from, ROWS.end()), false, 1)) {
                 KeyValue first = rows.next();
                 if (first == null) {
                     return found;

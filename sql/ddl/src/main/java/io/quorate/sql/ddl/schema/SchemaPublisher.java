@@ -105,7 +105,7 @@ public final class SchemaPublisher {
             Catalog result =
                     overlay.writeTo(
                             transaction,
-                            transaction.readTimestamp(),
+                            transaction.statement().readTimestamp(),
                             manager.env().clusterVersion());
             transaction.commit(Timestamp.MAX);
             manager.spread(result);

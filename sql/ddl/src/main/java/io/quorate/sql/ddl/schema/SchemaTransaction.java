@@ -668,7 +668,7 @@ public final class SchemaTransaction {
         if (oids.isEmpty()) {
             return;
         }
-        Catalog atSnapshot = manager.catalogAt(transaction.readTimestamp());
+        Catalog atSnapshot = manager.catalogAt(transaction.statement().readTimestamp());
         for (long oid : oids) {
             TableDescriptor table = Check.present(overlay.base().table(oid), "it is committed");
             if (!hasVersionOf(table, atSnapshot)) {
@@ -685,13 +685,15 @@ public final class SchemaTransaction {
     /// The transaction goes on to read a table that it changed through its own descriptor, which must
     /// therefore derive from the snapshot's.
     private void requireInSnapshot(TableDescriptor table) {
-        if (keepsSnapshot && !hasVersionOf(table, manager.catalogAt(transaction.readTimestamp()))) {
+        if (keepsSnapshot
+                && !hasVersionOf(
+                        table, manager.catalogAt(transaction.statement().readTimestamp()))) {
             throw SnapshotCheck.changedSinceSnapshot(table);
         }
     }
 
     private void requireRowsInSnapshot(TableDescriptor table) {
-        Timestamp snapshot = transaction.readTimestamp();
+        Timestamp snapshot = transaction.statement().readTimestamp();
         TableDescriptor then = manager.catalogAt(snapshot).table(table.oid());
         if (then != null && SchemaPublisher.isOneOf(blocks, then)) {
             return;
@@ -917,7 +919,9 @@ public final class SchemaTransaction {
             }
             result =
                     overlay.writeTo(
-                            transaction, reader.readTimestamp(), manager.env().clusterVersion());
+                            transaction,
+                            reader.statement().readTimestamp(),
+                            manager.env().clusterVersion());
         } finally {
             reader.rollback();
         }

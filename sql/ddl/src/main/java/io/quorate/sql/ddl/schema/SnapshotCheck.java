@@ -20,8 +20,8 @@ final class SnapshotCheck {
     static void requireSameRows(
             TableDescriptor table, InternalTransaction then, InternalTransaction now) {
         KeyRange range = Keys.ofIndex(table, table.primary());
-        try (Transaction.RowCursor older = then.scan(range, false, 0);
-                Transaction.RowCursor newer = now.scan(range, false, 0)) {
+        try (Transaction.RowCursor older = then.statement().scan(range, false, 0);
+                Transaction.RowCursor newer = now.statement().scan(range, false, 0)) {
             KeyValue row;
             do {
                 Cancellation.step();

@@ -123,7 +123,7 @@ public final class StorageChanges {
             InternalTransaction transaction,
             InternalTransaction reader,
             Env env) {
-        Timestamp readAt = reader.readTimestamp();
+        Timestamp readAt = reader.statement().readTimestamp();
         if (adoptedSince != null) {
             Timestamp destroyed = DestroyedStorage.read(reader);
             if (destroyed.isAfter(adoptedSince)) {

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,12 +24,13 @@ final class KeyQuantiles {
 
     private final KeyRange range;
     private final ToLongFunction<KeyRange> estimator;
-    private final Transaction transaction;
+    private final InternalTransaction transaction;
     private final Map<KeyRange, Long> sizes = new HashMap<>();
     private final Map<KeyRange, List<ByteSlice>> outerKeys = new HashMap<>();
 
     /// @param range has an end
-    KeyQuantiles(KeyRange range, ToLongFunction<KeyRange> estimator, Transaction transaction) {
+    KeyQuantiles(
+            KeyRange range, ToLongFunction<KeyRange> estimator, InternalTransaction transaction) {
         this.range = range;
         this.estimator = estimator;
         this.transaction = transaction;
@@ -79,7 +81,7 @@ final class KeyQuantiles {
     private List<ByteSlice> firstAndLast(KeyRange part) {
         List<ByteSlice> keys = new ArrayList<>();
         for (boolean reverse : List.of(false, true)) {
-            try (Transaction.RowCursor rows = transaction.scan(part, reverse, 1)) {
+            try (Transaction.RowCursor rows = transaction.statement().scan(part, reverse, 1)) {
                 KeyValue row = rows.next();
                 if (row != null && !keys.contains(row.key())) {
                     keys.add(ByteSlice.wrap(row.key().toByteArray()));

@@ -18,6 +18,7 @@ import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.Pushdown;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -47,7 +48,8 @@ record SampleTask(
     /// The rows between two fractions of the range's bytes.
     record Window(double from, double to, int half) {}
 
-    List<ByteSlice> run(Env env, Fragment fragment, Transaction transaction, RegionClient regions) {
+    List<ByteSlice> run(
+            Env env, Fragment fragment, InternalTransaction transaction, RegionClient regions) {
         RegionLocation location = regions.askLeadersOf(range).getFirst();
         NodeId store =
                 Objects.requireNonNullElse(
@@ -77,13 +79,19 @@ record SampleTask(
 
     /// Adds all rows of a range to a sample.
     static void read(
-            Fragment fragment, KeyRange range, Transaction transaction, SampledRows sampled) {
+            Fragment fragment,
+            KeyRange range,
+            InternalTransaction transaction,
+            SampledRows sampled) {
         Transaction.ProgramCursor pages =
                 isPortable(fragment)
-                        ? transaction.run(
-                                List.of(range),
-                                new Transaction.Program(
-                                        FragmentCodec.write(narrowed(fragment, sampled)), true))
+                        ? transaction
+                                .statement()
+                                .run(
+                                        List.of(range),
+                                        new Transaction.Program(
+                                                FragmentCodec.write(narrowed(fragment, sampled)),
+                                                true))
                         : null;
         if (pages == null) {
             readHere(fragment, range, transaction, sampled);
@@ -112,10 +120,13 @@ record SampleTask(
 
     /// Rows that the regions do not know, or know no program for.
     private static void readHere(
-            Fragment fragment, KeyRange range, Transaction transaction, SampledRows sampled) {
+            Fragment fragment,
+            KeyRange range,
+            InternalTransaction transaction,
+            SampledRows sampled) {
         SampleRun run = new SampleRun(narrowed(fragment, sampled));
         long rows = 0;
-        try (Transaction.RowCursor cursor = transaction.scan(range, false, PAGE_ROWS)) {
+        try (Transaction.RowCursor cursor = transaction.statement().scan(range, false, PAGE_ROWS)) {
             for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
                 Cancellation.step();
                 run.take(row.key(), row.value());

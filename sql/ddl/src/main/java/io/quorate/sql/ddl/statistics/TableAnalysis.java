@@ -28,7 +28,7 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.sql.type.value.Datums;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -72,7 +72,7 @@ final class TableAnalysis {
             TableDescriptor table,
             TableSampler sampler,
             Job job,
-            Transaction transaction) {
+            InternalTransaction transaction) {
         this.env = env;
         this.table = table;
         this.columns = table.visibleColumns();
@@ -130,7 +130,7 @@ final class TableAnalysis {
             Supplier<List<Assignment>> hidden,
             TableSampler sampler,
             Job job,
-            Transaction transaction) {
+            InternalTransaction transaction) {
         TableAnalysis analysis = new TableAnalysis(env, table, sampler, job, transaction);
         job.report("computing statistics", job.progress().done(), job.progress().total());
         return analysis.result(hidden);

@@ -20,6 +20,7 @@ import io.quorate.sql.internal.job.TaskQueue;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +70,7 @@ public final class TableSampler {
         jobs.serve(
                 SampleTask.TYPE,
                 (task, _) -> {
-                    Transaction reader = transactions.readAt(task.snapshot());
+                    InternalTransaction reader = transactions.readAt(task.snapshot());
                     try {
                         return task.run(env, codec.read(task.code()), reader, regions);
                     } finally {
@@ -79,7 +80,8 @@ public final class TableSampler {
     }
 
     /// @param fragment has a sample as its output
-    public TableSample sample(Job job, Fragment fragment, KeyRange range, Transaction transaction) {
+    public TableSample sample(
+            Job job, Fragment fragment, KeyRange range, InternalTransaction transaction) {
         job.report(PHASE, 0, 0);
         List<Part> parts =
                 !ClusterFeature.JOBS.isActive(env) || hasWritesIn(range, transaction)
@@ -109,9 +111,11 @@ public final class TableSampler {
     }
 
     /// A transaction refuses a program over its own writes. The cursor sends nothing until it is read.
-    private static boolean hasWritesIn(KeyRange range, Transaction transaction) {
+    private static boolean hasWritesIn(KeyRange range, InternalTransaction transaction) {
         try (Transaction.ProgramCursor cursor =
-                transaction.run(List.of(range), Transaction.Program.of(ByteSlice.EMPTY))) {
+                transaction
+                        .statement()
+                        .run(List.of(range), Transaction.Program.of(ByteSlice.EMPTY))) {
             return cursor == null;
         }
     }
@@ -166,13 +170,13 @@ public final class TableSampler {
     private void read(
             Job job,
             Fragment fragment,
-            Transaction transaction,
+            InternalTransaction transaction,
             List<Part> parts,
             List<Span> spans,
             TableSample sample) {
         long total = (long) spans.stream().mapToDouble(span -> span.to() - span.from()).sum();
         job.report(PHASE, 0, total);
-        Timestamp snapshot = transaction.readTimestamp();
+        Timestamp snapshot = transaction.statement().readTimestamp();
         long offset = 0;
         for (Part part : parts) {
             List<SampleTask.Window> windows = windowsIn(spans, offset, part.bytes());

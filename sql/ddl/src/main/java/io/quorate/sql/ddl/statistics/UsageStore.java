@@ -21,6 +21,7 @@ import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,8 @@ final class UsageStore {
         write(transaction -> {
             Timestamp id = batch.id == null ? transaction.start() : batch.id;
             batch.id = id;
-            Map<ByteSlice, ByteSlice> stored = transaction.getAll(List.copyOf(batch.rows.keySet()));
+            Map<ByteSlice, ByteSlice> stored =
+                    transaction.statement().get(List.copyOf(batch.rows.keySet()));
             batch.rows.forEach((key, counts) -> {
                 ByteSlice value = stored.get(key);
                 Row old =
@@ -101,7 +103,7 @@ final class UsageStore {
                     UsageTally sum = new UsageTally();
                     sum.addAll(old.counts());
                     sum.addAll(counts);
-                    transaction.put(key, Codecs.encode(CODEC, new Row(id, sum.take())));
+                    transaction.statement().put(key, Codecs.encode(CODEC, new Row(id, sum.take())));
                 }
             });
         });
@@ -109,7 +111,7 @@ final class UsageStore {
 
     /// @param counts to which the saved ones are added
     UsageTotals read(long scope, UsageTally counts) {
-        Transaction transaction = transactions.begin(OPTIONS);
+        InternalTransaction transaction = transactions.begin(OPTIONS);
         try {
             forEach(
                     transaction,
@@ -133,15 +135,16 @@ final class UsageStore {
                     counts -> counts.stream().filter(each -> !which.test(each.counter())).toList();
             rewrite(transaction, key(COUNTS, database), rest);
             rewrite(transaction, key(COUNTS, Catalog.SHARED, database), rest);
-            transaction.put(
-                    key(RESETS, database), key(ByteSlice.EMPTY, transaction.start().millis()));
+            transaction
+                    .statement()
+                    .put(key(RESETS, database), key(ByteSlice.EMPTY, transaction.start().millis()));
         });
     }
 
     /// @param newest loads the catalog, which must not be older than the rows
     void removeDropped(Supplier<Catalog> newest) {
         write(transaction -> {
-            transaction.readTimestamp();
+            transaction.statement().readTimestamp();
             Catalog catalog = newest.get();
             rewrite(
                     transaction,
@@ -154,12 +157,12 @@ final class UsageStore {
             forEach(transaction, RESETS, resets::add);
             resets.stream()
                     .filter(row -> catalog.database(databaseOfReset(row)) == null)
-                    .forEach(row -> transaction.delete(row.key()));
+                    .forEach(row -> transaction.statement().delete(row.key()));
         });
     }
 
     private static void rewrite(
-            Transaction transaction, ByteSlice prefix, UnaryOperator<List<Count>> change) {
+            InternalTransaction transaction, ByteSlice prefix, UnaryOperator<List<Count>> change) {
         Map<ByteSlice, Row> changed = new TreeMap<>();
         forEach(
                 transaction,
@@ -173,16 +176,17 @@ final class UsageStore {
                 });
         changed.forEach((key, row) -> {
             if (row.counts().isEmpty()) {
-                transaction.delete(key);
+                transaction.statement().delete(key);
             } else {
-                transaction.put(key, Codecs.encode(CODEC, row));
+                transaction.statement().put(key, Codecs.encode(CODEC, row));
             }
         });
     }
 
     private static void forEach(
-            Transaction transaction, ByteSlice prefix, Consumer<KeyValue> action) {
-        try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(prefix), false, 0)) {
+            InternalTransaction transaction, ByteSlice prefix, Consumer<KeyValue> action) {
+        try (Transaction.RowCursor rows =
+                transaction.statement().scan(KeyRange.prefix(prefix), false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 Cancellation.step();
                 action.accept(row);
@@ -206,9 +210,9 @@ final class UsageStore {
     }
 
     /// Runs a transaction, again after a conflict.
-    private void write(Consumer<Transaction> body) {
+    private void write(Consumer<InternalTransaction> body) {
         for (int attempt = 1; ; attempt++) {
-            Transaction transaction = transactions.begin(OPTIONS);
+            InternalTransaction transaction = transactions.begin(OPTIONS);
             try {
                 body.accept(transaction);
                 transaction.commit(Timestamp.MAX);

@@ -9,6 +9,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.catalog.Subscription;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
@@ -59,7 +60,7 @@ public record SubscriptionRows(InternalTransaction transaction, long oid) {
     }
 
     public Optional<SubscriptionProgress> progress() {
-        return decoded(transaction.get(key()));
+        return decoded(transaction.statement().get(key()));
     }
 
     /// The subscription as it is shown and run.
@@ -85,7 +86,9 @@ public record SubscriptionRows(InternalTransaction transaction, long oid) {
     public SortedMap<Long, Long> tables() {
         SortedMap<Long, Long> tables = new TreeMap<>();
         try (Transaction.RowCursor rows =
-                transaction.scan(new KeyRange(keyOf(0), keyOf(Long.MAX_VALUE)), false, 0)) {
+                transaction
+                        .statement()
+                        .scan(new KeyRange(keyOf(0), keyOf(Long.MAX_VALUE)), false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 tables.put(
                         row.key().getLong(row.key().length() - Long.BYTES),
@@ -97,7 +100,7 @@ public record SubscriptionRows(InternalTransaction transaction, long oid) {
 
     /// Records the copy of a table. Throws 40001 unless that is still due.
     public void markCopied(long table, long position) {
-        ByteSlice stored = transaction.lockNewest(keyOf(table));
+        ByteSlice stored = transaction.statement().lockNewest(keyOf(table), RowLock.UPDATE);
         if (stored == null || Codecs.decode(COPY, stored).position() != UNCOPIED) {
             throw replaced();
         }
@@ -113,30 +116,31 @@ public record SubscriptionRows(InternalTransaction transaction, long oid) {
         Set<Long> old = tables().keySet();
         List<ByteSlice> removed =
                 old.stream().filter(table -> !wanted.contains(table)).map(this::keyOf).toList();
-        transaction.lock(removed, WaitPolicy.WAIT);
-        removed.forEach(transaction::delete);
+        transaction.statement().lock(removed, RowLock.UPDATE, WaitPolicy.WAIT);
+        removed.forEach(transaction.statement()::delete);
         wanted.stream()
                 .filter(table -> !old.contains(table))
                 .forEach(table -> putTable(table, copies ? UNCOPIED : 0));
     }
 
     void delete() {
-        transaction.lockNewest(key());
-        transaction.delete(key());
+        transaction.statement().lockNewest(key(), RowLock.UPDATE);
+        transaction.statement().delete(key());
         setTables(Set.of(), false);
     }
 
     private SubscriptionProgress locked() {
-        return decoded(transaction.lockNewest(key())).orElseThrow(SubscriptionRows::replaced);
+        return decoded(transaction.statement().lockNewest(key(), RowLock.UPDATE))
+                .orElseThrow(SubscriptionRows::replaced);
     }
 
     private SubscriptionProgress put(SubscriptionProgress progress) {
-        transaction.put(key(), Codecs.encode(PROGRESS, progress));
+        transaction.statement().put(key(), Codecs.encode(PROGRESS, progress));
         return progress;
     }
 
     private void putTable(long table, long position) {
-        transaction.put(keyOf(table), Codecs.encode(COPY, new Copy(position)));
+        transaction.statement().put(keyOf(table), Codecs.encode(COPY, new Copy(position)));
     }
 
     private static Optional<SubscriptionProgress> decoded(@Nullable ByteSlice value) {

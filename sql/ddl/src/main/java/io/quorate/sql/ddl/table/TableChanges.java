@@ -303,7 +303,7 @@ public final class TableChanges {
     private static @Nullable Object @Nullable [] firstRow(
             TableDescriptor table, InternalTransaction transaction) {
         try (Transaction.RowCursor cursor =
-                transaction.scan(Keys.ofIndex(table, table.primary()), false, 1)) {
+                transaction.statement().scan(Keys.ofIndex(table, table.primary()), false, 1)) {
             KeyValue row = cursor.next();
             return row == null ? null : new TableRows(table).decode(row.key(), row.value());
         }

@@ -69,7 +69,7 @@ public record SlotStore(NodeTransactions transactions) {
                             position,
                             0,
                             null);
-            transaction.put(key(name), slot.encode());
+            transaction.statement().put(key(name), slot.encode());
             return slot;
         });
     }
@@ -83,7 +83,7 @@ public record SlotStore(NodeTransactions transactions) {
             }
             Slot changed = change.apply(stored);
             if (!changed.equals(stored)) {
-                transaction.put(key(slot.name()), changed.encode());
+                transaction.statement().put(key(slot.name()), changed.encode());
             }
             return changed;
         });
@@ -94,7 +94,7 @@ public record SlotStore(NodeTransactions transactions) {
         call(transaction -> {
             Slot stored = read(transaction, slot.name());
             if (stored != null && stored.id() == slot.id()) {
-                transaction.delete(key(slot.name()));
+                transaction.statement().delete(key(slot.name()));
             }
             return slot;
         });
@@ -124,7 +124,7 @@ public record SlotStore(NodeTransactions transactions) {
 
     private static List<Slot> all(InternalTransaction transaction) {
         List<Slot> slots = new ArrayList<>();
-        try (Transaction.RowCursor rows = transaction.scan(ROWS, false, 0)) {
+        try (Transaction.RowCursor rows = transaction.statement().scan(ROWS, false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 slots.add(Slot.decode(row.value()));
             }
@@ -133,7 +133,7 @@ public record SlotStore(NodeTransactions transactions) {
     }
 
     private static @Nullable Slot read(InternalTransaction transaction, String name) {
-        ByteSlice value = transaction.get(key(name));
+        ByteSlice value = transaction.statement().get(key(name));
         return value == null ? null : Slot.decode(value);
     }
 

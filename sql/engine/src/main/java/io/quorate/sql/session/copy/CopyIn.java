@@ -138,7 +138,7 @@ final class CopyIn implements CopyInSink {
     }
 
     private static ExecutionContext begin(StatementContext statement, @Nullable Object[] values) {
-        statement.transaction().constraints().beginBlindInserts();
+        statement.transaction().statement().constraints().beginBlindInserts();
         return statement.execution(values);
     }
 
@@ -210,7 +210,7 @@ final class CopyIn implements CopyInSink {
             session.notice(new Session.Notice("WARNING", "01000", warning, null, null));
         }
         insert.finish(context);
-        context.transaction().endStatement();
+        context.transaction().statement().checkWrites();
         if (load != null) {
             load.finish();
         }
@@ -266,7 +266,7 @@ final class CopyIn implements CopyInSink {
             if (load != null) {
                 load.endRow();
             } else if (rows % ROWS_PER_LOCK == 0) {
-                context.transaction().endStatement();
+                context.transaction().statement().checkWrites();
                 insert.endBatch(context);
             }
         } catch (QuorateException error) {
@@ -286,7 +286,7 @@ final class CopyIn implements CopyInSink {
                     throw error;
                 }
             }
-            context.transaction().endStatement();
+            context.transaction().statement().checkWrites();
             insert.endBatch(context);
             Admitted again = readmission.get();
             statement = again.statement();

@@ -132,7 +132,8 @@ public final class SessionLargeObjects {
                     true,
                     () -> {
                         authorize(store.require(oid), isWritable);
-                        return descriptors.open(oid, isWritable, transaction, transaction.view());
+                        return descriptors.open(
+                                oid, isWritable, transaction, transaction.statement().view());
                     });
         }
 
@@ -209,7 +210,7 @@ public final class SessionLargeObjects {
                     () -> {
                         transaction.beginStatement();
                         return leavesSnapshot
-                                ? transaction.constraints().atLatest(read)
+                                ? transaction.statement().constraints().atLatest(read)
                                 : read.get();
                     });
         }

@@ -132,7 +132,7 @@ public final class DeclaredCursor extends NamedPortal {
     void watchMoves(InternalTransaction transaction) {
         if (source instanceof RowPortal portal
                 && portal.plan().physical().columns().size() > columns().size()) {
-            snapshot = transaction.readTimestamp();
+            snapshot = transaction.statement().readTimestamp();
             watchesSince = owner.moves().now();
             owner.moves().watch();
         }
@@ -192,11 +192,15 @@ public final class DeclaredCursor extends NamedPortal {
         ByteSlice key = Tids.keyOf(tid);
         boolean knowsMoves = owner.moves().isCompleteSince(watchesSince);
         ByteSlice present = knowsMoves ? owner.moves().follow(key, watchesSince) : key;
-        if (knowsMoves && (isLocked || snapshot.equals(transaction.readTimestamp()))) {
+        if (knowsMoves && (isLocked || snapshot.equals(transaction.statement().readTimestamp()))) {
             return present;
         }
         if (key.equals(present)
-                && isVersion(tid, transaction.beforeStatement(() -> transaction.get(key)))) {
+                && isVersion(
+                        tid,
+                        transaction
+                                .statement()
+                                .beforeStatement(() -> transaction.statement().get(key)))) {
             return key;
         }
         if (!knowsMoves) {
@@ -209,8 +213,8 @@ public final class DeclaredCursor extends NamedPortal {
         }
         // The transaction's own changes lead from the fetched row only if no other commit came
         // between.
-        ConstraintAccess versions = transaction.constraints();
-        ByteSlice committed = versions.getCommitted(key, transaction.readTimestamp());
+        ConstraintAccess versions = transaction.statement().constraints();
+        ByteSlice committed = versions.getCommitted(key, transaction.statement().readTimestamp());
         if (isVersion(tid, committed)
                 || Objects.equals(committed, versions.getCommitted(key, snapshot))) {
             return present;

@@ -273,7 +273,8 @@ public final class SessionSlots implements AutoCloseable {
                         services.planner(),
                         () -> session.transactions().visibleSchema().newestSchema(),
                         ExecutionContext.ofPart(
-                                services.transactions().readAt(Lsn.snapshotOf(start)), workspace));
+                                services.transactions().readAt(Lsn.snapshotOf(start)).statement(),
+                                workspace));
         return new Decoder(
                 services.changeLog()
                         .reader(

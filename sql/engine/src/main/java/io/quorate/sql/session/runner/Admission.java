@@ -87,10 +87,12 @@ final class Admission {
                     && isFirstTry
                     && (isFresh || !transaction.isOptimistic())) {
                 locks.fence();
-                transaction.acceptRecentSnapshot(isFresh);
+                transaction.statement().acceptRecentSnapshot(isFresh);
             }
             if (guard.admit(schema, plan, transaction, isFirstTry)) {
-                transaction.setPlanCheck(() -> guard.admit(schema, plan, transaction, false));
+                transaction
+                        .statement()
+                        .setPlanCheck(() -> guard.admit(schema, plan, transaction, false));
                 return new Admitted(schema, plan, transaction, statement.canRestart());
             }
             if (visibleSchema.schema() == schema && guard.mustAdvance(schema, plan)) {

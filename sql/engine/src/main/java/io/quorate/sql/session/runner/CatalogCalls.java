@@ -150,8 +150,8 @@ public final class CatalogCalls {
 
     private XidSnapshot currentSnapshot(InternalTransaction transaction) {
         // As for a nested query, a plain INSERT must give up a snapshot that is only recent.
-        transaction.suspendStatement(InternalTransaction.Nesting.SAME_VIEW).run();
-        Timestamp at = transaction.readTimestamp();
+        transaction.nest(InternalTransaction.Nesting.SAME_VIEW).run();
+        Timestamp at = transaction.statement().readTimestamp();
         List<Long> running = session.transactions().locks().id().runningAt(at);
         return new XidSnapshot(
                 running.isEmpty() ? at.value() : running.getFirst(), at.value(), running);
@@ -161,7 +161,7 @@ public final class CatalogCalls {
     private long ageOf(long xid, InternalTransaction transaction) {
         Timestamp id =
                 session.transactions().active().readsPast()
-                        ? transaction.readTimestamp()
+                        ? transaction.statement().readTimestamp()
                         : session.transactions().writerId().ifWriter(transaction);
         return Types.xidAge(xid, Types.xid((id == null ? transaction.start() : id).value()));
     }
@@ -172,7 +172,8 @@ public final class CatalogCalls {
                     ErrorCode.ACTIVE_SQL_TRANSACTION,
                     "cannot export a snapshot from a subtransaction");
         }
-        return SnapshotNames.identifier(schema.databaseOid(), transaction.readTimestamp());
+        return SnapshotNames.identifier(
+                schema.databaseOid(), transaction.statement().readTimestamp());
     }
 
     /// What became of a transaction whose commit ended in 08007.

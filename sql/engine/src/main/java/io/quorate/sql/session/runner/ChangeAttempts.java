@@ -118,6 +118,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     private HeldRows execute(CompiledPlan plan, ExecutionContext context) {
         HeldRows rows = context.workspace().holdRows();
         context.transaction()
+                .statement()
                 .runRestartable(
                         restarts,
                         () -> {
@@ -129,11 +130,11 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                                 // at a foreign key.
                                 if (ROW_ERRORS.stream().anyMatch(error.sqlState()::startsWith)
                                         && error.code() != ErrorCode.UNIQUE_VIOLATION) {
-                                    context.transaction().checkInserts();
+                                    context.transaction().statement().checkInserts();
                                 }
                                 throw error;
                             }
-                            context.transaction().endStatement();
+                            context.transaction().statement().checkWrites();
                         });
         return rows;
     }
@@ -256,7 +257,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                 starter.beginAlone(isOptimistic ? LockMode.OPTIMISTIC : active.lockMode());
         own = transaction;
         // Every commit needs this timestamp. Drawn now, it also confirms the schema lease.
-        transaction.readTimestamp();
+        transaction.statement().readTimestamp();
         return transaction;
     }
 

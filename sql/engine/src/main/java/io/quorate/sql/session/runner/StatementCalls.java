@@ -139,7 +139,7 @@ record StatementCalls(
     @Override
     public boolean holds(TriggerCall call) {
         // A trigger of a stale run would take locks for outdated rows, and those would stay.
-        return !context.transaction().isRunStale()
+        return !context.transaction().statement().isRunStale()
                 && functions.triggers().holds(call, schema, this);
     }
 

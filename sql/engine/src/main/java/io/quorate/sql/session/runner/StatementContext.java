@@ -107,7 +107,7 @@ public final class StatementContext implements AutoCloseable {
             keyMeter = meter;
         }
         return new ExecutionContext(
-                transaction(),
+                transaction().statement(),
                 parameters,
                 calls(),
                 functions.systemViews().apply(schema),
@@ -168,7 +168,7 @@ public final class StatementContext implements AutoCloseable {
         hidesNestedWrites = plan != null && parent == null;
         Runnable resume =
                 transaction()
-                        .suspendStatement(
+                        .nest(
                                 sharesView
                                         ? Nesting.SAME_VIEW
                                         : hidesNestedWrites
@@ -193,7 +193,7 @@ public final class StatementContext implements AutoCloseable {
         if (hidesNestedWrites
                 && functions.session().transactions().block().level()
                         != TransactionBlock.Level.READING_ROUTINE) {
-            transaction().showNestedWrites();
+            transaction().statement().showNestedWrites();
         }
         if (plan != null) {
             writerId().endStatement(transaction(), hasListedWriter);

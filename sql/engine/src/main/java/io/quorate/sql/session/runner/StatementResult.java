@@ -4,7 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.sql.api.Portal.RowSink;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.spill.RowSource;
-import io.quorate.txn.internal.InternalTransaction.InternalView;
+import io.quorate.txn.internal.TxnStatement.InternalView;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -34,7 +34,7 @@ import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.InternalTransaction.InternalView;
+import io.quorate.txn.internal.TxnStatement.InternalView;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -176,9 +176,11 @@ public final class StatementRunner {
     /// The view of a cursor, which cannot be planned again.
     private @Nullable InternalView viewOf(Admitted admitted) {
         InternalTransaction transaction = admitted.transaction();
-        transaction.setPlanCheck(
-                () -> guard.isStillReadable(admitted.schema(), admitted.plan(), transaction));
-        return transaction.view();
+        transaction
+                .statement()
+                .setPlanCheck(() ->
+                        guard.isStillReadable(admitted.schema(), admitted.plan(), transaction));
+        return transaction.statement().view();
     }
 
     /// Begins a query of one row on that row's newest version, which spares the call of the oracle. Null if it needs a
@@ -203,9 +205,7 @@ public final class StatementRunner {
             ByteSlice key = query.execution().onlyKey();
             isRead =
                     key != null
-                            && (lock == null
-                                    ? transaction.prefetchNewest(key)
-                                    : transaction.prefetchLocked(key, lock))
+                            && transaction.statement().chooseNewest(key, lock)
                             && guard.isStillCurrent(admitted, plan);
             return isRead ? query : null;
         } finally {

@@ -389,7 +389,7 @@ public final class SchemaGuard {
     /// Binds its later statements against the newest catalog. The caller has released the locks of the outdated plan.
     public void advance(InternalTransaction transaction) {
         Check.present(fixed, "the transaction keeps its snapshot")
-                .advance(schemas.catalog(), transaction.readTimestamp());
+                .advance(schemas.catalog(), transaction.statement().readTimestamp());
     }
 
     /// Pins the tables of a statement that is about to be forwarded; its delegate checks the plan at the snapshot. False if
@@ -557,7 +557,7 @@ public final class SchemaGuard {
         if (areAmong(read, written)) {
             locks.fence();
         } else {
-            transaction.readTimestamp();
+            transaction.statement().readTimestamp();
         }
         boolean areViewsCertain = !areBeingChanged(views);
         Catalog now = schemas.catalog();
@@ -571,8 +571,8 @@ public final class SchemaGuard {
             return now;
         }
         Loaded last = loaded;
-        if (last == null || !last.snapshot().equals(transaction.readTimestamp())) {
-            Timestamp snapshot = transaction.readTimestamp();
+        if (last == null || !last.snapshot().equals(transaction.statement().readTimestamp())) {
+            Timestamp snapshot = transaction.statement().readTimestamp();
             // The caller's catalog saves reads, unless it has uncommitted changes.
             last =
                     new Loaded(

@@ -84,7 +84,7 @@ final class SnapshotSchema {
         if (isConfirmed) {
             return;
         }
-        transaction.readTimestamp();
+        transaction.statement().readTimestamp();
         if (!schemas.leases().isLeased(ofSnapshot) || schemas.mayHaveBlockedTables(ofSnapshot)) {
             load(transaction);
         }
@@ -155,7 +155,8 @@ final class SnapshotSchema {
     private boolean isEmptyAt(Timestamp snapshot, TableDescriptor table) {
         if (!empty.contains(table.oid())) {
             for (KeyRange range : Keys.ofTable(table)) {
-                try (Transaction.RowCursor keys = schemas.readAt(snapshot).scan(range, false, 1)) {
+                try (Transaction.RowCursor keys =
+                        schemas.readAt(snapshot).statement().scan(range, false, 1)) {
                     if (keys.next() != null) {
                         return false;
                     }

@@ -62,7 +62,7 @@ final class IntegrityStatements {
         ExecutionContext execution = context.execution(new Object[0]);
         TableCheck check =
                 new TableCheck(
-                        context.transaction(),
+                        context.transaction().statement(),
                         schema,
                         session.format(),
                         table ->

@@ -125,7 +125,7 @@ final class Build {
                         nodes);
         ByteSlice next;
         do {
-            Timestamp snapshot = reader.readTimestamp();
+            Timestamp snapshot = reader.statement().readTimestamp();
             Timestamp start = isConcurrent ? snapshot : node.timestamps().get();
             ScanPhase scans = new ScanPhase(build, snapshot, start, rest, regionsMax);
             next = scans.run();
@@ -152,7 +152,7 @@ final class Build {
                             case BuildOwner.Concurrent concurrent ->
                                     new RoundPages(
                                             node,
-                                            reader.readTimestamp(),
+                                            reader.statement().readTimestamp(),
                                             true,
                                             sizes.pageBytes(),
                                             concurrent::repair);

@@ -185,8 +185,11 @@ final class LoadPhase {
                         .readAt(build.mapping().isRewrite() ? node.timestamps().get() : snapshot);
         ByteSlice key = target.rowKeyOf(index, entry.key(), entry.value());
         @Nullable Object[] row =
-                target.decode(key, Check.present(reader.get(key), "an entry has a row"));
-        build.plan().hiddenColumns(ExecutionContext.ofPart(reader, build.limits())).accept(row);
+                target.decode(
+                        key, Check.present(reader.statement().get(key), "an entry has a row"));
+        build.plan()
+                .hiddenColumns(ExecutionContext.ofPart(reader.statement(), build.limits()))
+                .accept(row);
         return row;
     }
 }

@@ -20,7 +20,7 @@ final class PeekedRows {
     private long bytes;
 
     PeekedRows(InternalTransaction reader, KeyRange range) {
-        cursor = reader.scan(range, false, FIRST_PAGE_ROWS);
+        cursor = reader.statement().scan(range, false, FIRST_PAGE_ROWS);
     }
 
     /// Whether the range has more than so many bytes. Asked once, at first.

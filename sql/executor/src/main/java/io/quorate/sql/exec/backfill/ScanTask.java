@@ -87,7 +87,7 @@ record ScanTask(
                 RunWriter runs = new RunWriter(node, store, round, sampleBytes)) {
             RowMapping mapping =
                     BuildPlan.decode(plan, node.expressions())
-                            .mapping(ExecutionContext.ofPart(reader, workspace));
+                            .mapping(ExecutionContext.ofPart(reader.statement(), workspace));
             TableLoad load =
                     new TableLoad(
                             mapping.target(),

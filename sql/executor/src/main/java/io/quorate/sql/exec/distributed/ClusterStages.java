@@ -121,7 +121,7 @@ public final class ClusterStages implements Stages {
                         meta::nodes,
                         unreachableNodes(),
                         plans,
-                        context.transaction().readTimestamp(),
+                        context.statement().readTimestamp(),
                         context.workspace().quotaBytes(),
                         fileBytesMax)) {
             RowSource rows =
@@ -222,7 +222,7 @@ public final class ClusterStages implements Stages {
     }
 
     private List<StagedQuery.Plan> plans(List<Stage> stages, int tasks, ExecutionContext context) {
-        InternalTransaction reader = transactions.readAt(context.transaction().readTimestamp());
+        InternalTransaction reader = transactions.readAt(context.statement().readTimestamp());
         double dividedRows =
                 DIVIDED_SHARE_MIN * stages.stream().mapToDouble(Stage::tableRows).max().orElse(0);
         List<List<Share>> shares =

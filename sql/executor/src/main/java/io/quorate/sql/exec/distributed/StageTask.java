@@ -104,7 +104,7 @@ final class StageTask {
                         null,
                         null,
                         null);
-        ExecutionContext context = ExecutionContext.ofPart(transaction, workspace);
+        ExecutionContext context = ExecutionContext.ofPart(transaction.statement(), workspace);
         try (Execution rows = new CompiledPlan(plan).startStage(context, this::rowsOf)) {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
                 output.add(hash.of(row), row);
@@ -149,9 +149,11 @@ final class StageTask {
         @Override
         public RowSource open() {
             Transaction.ProgramCursor pieces =
-                    transaction.run(
-                            assignment.ranges(),
-                            Transaction.Program.of(FragmentCodec.write(fragment)));
+                    transaction
+                            .statement()
+                            .run(
+                                    assignment.ranges(),
+                                    Transaction.Program.of(FragmentCodec.write(fragment)));
             if (pieces == null) {
                 throw new IllegalStateException("a reading transaction wrote nothing");
             }

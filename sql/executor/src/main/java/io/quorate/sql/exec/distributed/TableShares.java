@@ -67,7 +67,7 @@ final class TableShares {
 
     private static @Nullable ByteSlice endOf(
             KeyRange range, boolean reverse, InternalTransaction reader) {
-        try (Transaction.RowCursor rows = reader.scan(range, reverse, 1)) {
+        try (Transaction.RowCursor rows = reader.statement().scan(range, reverse, 1)) {
             KeyValue row = rows.next();
             return row == null ? null : row.key();
         }

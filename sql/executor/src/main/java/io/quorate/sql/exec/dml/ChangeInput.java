@@ -5,7 +5,7 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,8 +24,7 @@ final class ChangeInput {
             boolean hasMore = true;
             while (hasMore) {
                 try (HeldRows batch = frame.run().workspace().holdRows()) {
-                    hasMore =
-                            frame.context().transaction().beforeStatement(() -> fill(batch, input));
+                    hasMore = frame.context().statement().beforeStatement(() -> fill(batch, input));
                     action.accept(batch);
                 }
             }
@@ -56,17 +55,17 @@ final class ChangeInput {
             }
             return;
         }
-        InternalTransaction transaction = frame.context().transaction();
+        StatementAccess statement = frame.context().statement();
         Supplier<Optional<@Nullable Object[]>> next = () -> Optional.ofNullable(input.next());
         // COPY has written earlier rows by now, and a trigger may have.
-        transaction.beforeStatement(() -> {
+        statement.beforeStatement(() -> {
             input.open();
             return input;
         });
         try {
-            for (Optional<@Nullable Object[]> row = transaction.beforeStatement(next);
+            for (Optional<@Nullable Object[]> row = statement.beforeStatement(next);
                     row.isPresent();
-                    row = transaction.beforeStatement(next)) {
+                    row = statement.beforeStatement(next)) {
                 action.accept(row.get());
             }
         } finally {

@@ -45,7 +45,7 @@ public abstract class ChangeOperator implements Operator {
         affected++;
         if (returning != null) {
             @Nullable Object[] values =
-                    frame.context().transaction().beforeStatement(() -> returned(returning, row));
+                    frame.context().statement().beforeStatement(() -> returned(returning, row));
             HeldRows rows = returned;
             if (rows == null) {
                 rows = frame.run().workspace().holdRows();

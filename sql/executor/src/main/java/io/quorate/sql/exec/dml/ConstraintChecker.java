@@ -30,7 +30,7 @@ import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -122,12 +122,12 @@ final class ConstraintChecker {
     /// Runs the batched checks.
     void flush() {
         // Keys that were inserted are locked as such first, or their locks would pass for these.
-        frame.context().transaction().endStatement();
+        frame.context().statement().checkWrites();
         if (!referring.isEmpty() || !distinct.isEmpty()) {
             checkReferences();
             Exclusions.check(distinct, frame);
             lookForDuplicates();
-            frame.context().transaction().endStatement();
+            frame.context().statement().checkWrites();
         }
     }
 
@@ -171,7 +171,7 @@ final class ConstraintChecker {
         Set<Pending> passed = Collections.newSetFromMap(new IdentityHashMap<>());
         passed.addAll(referring);
         passed.addAll(distinct);
-        frame.context().transaction().endStatement();
+        frame.context().statement().checkWrites();
         referring.forEach(frame.context().onDemandLocks()::lock);
         lookUp(referring, hasTriggers ? passed::remove : this::refuse);
         Exclusions.check(distinct, frame);
@@ -189,13 +189,13 @@ final class ConstraintChecker {
         TableKeys.Dependent dependent = change.dependent();
 
         ByteSlice key = keyOf(change);
-        InternalTransaction transaction = frame.context().transaction();
+        StatementAccess statement = frame.context().statement();
         if (!dependent.index().primary()) {
-            transaction.lock(List.of(key), RowLock.UPDATE, WaitPolicy.WAIT);
+            statement.lock(List.of(key), RowLock.UPDATE, WaitPolicy.WAIT);
         }
         if (action == Action.NO_ACTION) {
             frame.context().countIndexScans(change.table().rows().table(), dependent.index(), 1);
-            if (transaction.get(key) != null) {
+            if (statement.get(key) != null) {
                 // Another row of the same statement has the key now.
                 return;
             }
@@ -229,21 +229,21 @@ final class ConstraintChecker {
 
     /// KEY SHARE ignores updates. If the first row has left its parent since the snapshot, a stronger lock reports that conflict.
     private void requireStillReferring(TableKeys.Dependent dependent, TargetRows targets) {
-        InternalTransaction transaction = frame.run().latest();
+        StatementAccess statement = frame.run().latest();
         @Nullable Object[] row = targets.rows().iterator().next();
         ByteSlice key = targets.keyOf(row);
-        if (transaction.isOptimistic()) {
-            transaction.constraints().requireUnchanged(key);
+        if (statement.isOptimistic()) {
+            statement.constraints().requireUnchanged(key);
             return;
         }
-        ByteSlice newest = transaction.constraints().getNewest(key);
+        ByteSlice newest = statement.constraints().getNewest(key);
         if (newest == null
                 || ConstraintChecks.differ(
                         dependent.table().rows().table(),
                         row,
                         TableWriter.ofAction(dependent.table(), frame).decode(key, newest),
                         dependent.positions())) {
-            transaction.lock(List.of(key), RowLock.SHARE, WaitPolicy.WAIT);
+            statement.lock(List.of(key), RowLock.SHARE, WaitPolicy.WAIT);
         }
     }
 
@@ -449,8 +449,8 @@ final class ConstraintChecker {
     }
 
     private void lockAtOnce(List<ByteSlice> keys, Consumer<ByteSlice> onMissing) {
-        InternalTransaction transaction = frame.context().transaction();
-        List<LockedRow> locked = transaction.lock(keys, RowLock.KEY_SHARE, WaitPolicy.WAIT);
+        StatementAccess statement = frame.context().statement();
+        List<LockedRow> locked = statement.lock(keys, RowLock.KEY_SHARE, WaitPolicy.WAIT);
         for (int i = 0; i < keys.size(); i++) {
             if (locked.get(i).value() == null) {
                 frame.run().latest().constraints().requireUnchanged(keys.get(i));
@@ -461,7 +461,7 @@ final class ConstraintChecker {
 
     /// Throws 23503 for a row whose referenced row is missing, unless it no longer refers to that.
     private void refuse(Referring row) {
-        if (isThere(row, frame.context().transaction())) {
+        if (isThere(row, frame.context().statement())) {
             throw notPresent(row);
         }
     }
@@ -482,24 +482,24 @@ final class ConstraintChecker {
     }
 
     private void requireDistinct(Map<ByteSlice, Distinct> wanted) {
-        InternalTransaction transaction = frame.context().transaction();
+        StatementAccess statement = frame.context().statement();
         Cancellation.check();
         wanted.forEach((key, each) -> {
-            List<ByteSlice> entries = firstTwo(KeyRange.prefix(key), transaction);
+            List<ByteSlice> entries = firstTwo(KeyRange.prefix(key), statement);
             if (!entries.isEmpty()) {
                 // Waits for a transaction that removes one; if that commits, the check runs
                 // again.
-                transaction.lock(entries, RowLock.KEY_SHARE, WaitPolicy.WAIT);
+                statement.lock(entries, RowLock.KEY_SHARE, WaitPolicy.WAIT);
                 throw duplicate(each);
             }
         });
         // Last, because the transaction awaited above may check the same values.
-        transaction.lock(List.copyOf(wanted.keySet()), RowLock.UPDATE, WaitPolicy.WAIT);
+        statement.lock(List.copyOf(wanted.keySet()), RowLock.UPDATE, WaitPolicy.WAIT);
     }
 
     /// Empty if the range has fewer.
-    private static List<ByteSlice> firstTwo(KeyRange range, InternalTransaction transaction) {
-        try (Transaction.RowCursor entries = transaction.scan(range, false, 2)) {
+    private static List<ByteSlice> firstTwo(KeyRange range, StatementAccess statement) {
+        try (Transaction.RowCursor entries = statement.scan(range, false, 2)) {
             KeyValue first = entries.next();
             KeyValue second = first == null ? null : entries.next();
             return first == null || second == null ? List.of() : List.of(first.key(), second.key());
@@ -519,9 +519,9 @@ final class ConstraintChecker {
     }
 
     /// Whether the row still refers to it: what came later in the statement may have changed that.
-    private static boolean isThere(Referring row, InternalTransaction transaction) {
+    private static boolean isThere(Referring row, StatementAccess statement) {
         TableRows rows = row.table().rows();
-        ByteSlice value = transaction.get(row.rowKey());
+        ByteSlice value = statement.get(row.rowKey());
         return value != null
                 && !ConstraintChecks.differ(
                         rows.table(),

@@ -7,7 +7,7 @@ import io.quorate.sql.exclusion.ExclusionIndex;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Distinct;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -38,14 +38,14 @@ final class Exclusions {
         Distinct last = checks.getLast();
         PlanNode.ChangedTable table = last.table();
         List<@Nullable Object[]> rows = checks.stream().map(each -> rowOf(each, last)).toList();
-        InternalTransaction transaction = frame.run().latest();
+        StatementAccess statement = frame.run().latest();
         frame.context().countIndexScans(table.rows().table(), last.index(), rows.size());
-        new ExclusionChecker(transaction)
+        new ExclusionChecker(statement)
                 .check(
                         new ExclusionIndex(table.rows(), last.index()),
                         rows,
                         new Conflict.Display(
-                                transaction,
+                                statement,
                                 row -> new RowWriter(table, frame).compute(row, true),
                                 Check.present(frame.context().system(), "a writer has a schema")
                                         .schema(),

@@ -88,7 +88,7 @@ public final class InsteadOperator extends ChangeOperator {
                                 Timing.INSTEAD_OF,
                                 row,
                                 frame().context()
-                                        .transaction()
+                                        .statement()
                                         .beforeStatement(() ->
                                                 UpdateOperator.assigned(
                                                         node, given, width, frame())),

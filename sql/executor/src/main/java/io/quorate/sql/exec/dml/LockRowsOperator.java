@@ -15,8 +15,8 @@ import io.quorate.sql.type.value.HeapSize;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.InternalTransaction.InternalView;
+import io.quorate.txn.internal.StatementAccess;
+import io.quorate.txn.internal.TxnStatement.InternalView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -123,13 +123,13 @@ public final class LockRowsOperator implements Operator {
 
     /// Returns the rows to keep. As in PostgreSQL, a row that a function of the statement has changed is left out.
     private List<@Nullable Object[]> lock(List<@Nullable Object[]> batch, LockTarget target) {
-        InternalTransaction transaction = frame.context().transaction();
+        StatementAccess statement = frame.context().statement();
         List<@Nullable Object[]> candidates = new ArrayList<>(batch.size());
         List<ByteSlice> keys = new ArrayList<>(batch.size());
         for (@Nullable Object[] row : batch) {
             if (!(row[target.keySlot()] instanceof ByteSlice key)) {
                 candidates.add(row);
-            } else if (!transaction.isWrittenByNested(key)) {
+            } else if (!statement.isWrittenByNested(key)) {
                 candidates.add(row);
                 keys.add(key);
             }
@@ -150,13 +150,13 @@ public final class LockRowsOperator implements Operator {
 
     /// The positions of the keys that are locked and have a row.
     private BitSet lockKeys(List<ByteSlice> keys, LockTarget target) {
-        InternalTransaction transaction = frame.context().transaction();
+        StatementAccess statement = frame.context().statement();
         if (target.waitPolicy() == WaitPolicy.WAIT) {
-            return transaction.lockInOrder(keys, target.mode());
+            return statement.lockInOrder(keys, target.mode());
         }
         BitSet granted = new BitSet();
         int position = 0;
-        for (LockedRow row : transaction.lock(keys, target.mode(), target.waitPolicy())) {
+        for (LockedRow row : statement.lock(keys, target.mode(), target.waitPolicy())) {
             granted.set(position++, !row.skipped() && row.value() != null);
         }
         return granted;

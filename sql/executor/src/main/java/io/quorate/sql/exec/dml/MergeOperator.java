@@ -68,7 +68,7 @@ public final class MergeOperator extends ChangeOperator {
                             .ifPresent(change -> changes.add(flatten(change)));
                 }
             }
-            new OrderedLocks(frame().context().transaction(), node.table(), RowLock.NO_KEY_UPDATE)
+            new OrderedLocks(frame().context().statement(), node.table(), RowLock.NO_KEY_UPDATE)
                     .lock(taken);
             carryOut(changes, writer);
         }
@@ -83,7 +83,7 @@ public final class MergeOperator extends ChangeOperator {
                     frame(),
                     row ->
                             frame().context()
-                                    .transaction()
+                                    .statement()
                                     .beforeStatement(() -> decide(row, writer, taken, takenKeys))
                                     .ifPresent(change -> lockAndCarryOut(change, writer)));
         }

@@ -10,7 +10,7 @@ import io.quorate.sql.row.Keys;
 import io.quorate.sql.type.value.HeapSize;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -25,7 +25,7 @@ final class OrderedLocks {
     /// Keys are locked once they take this much memory, so that the transaction's limit stops a change that is too large.
     private static final long PENDING_BYTES_MAX = 8 << 20;
 
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
     private final PlanNode.ChangedTable table;
     private final RowLock mode;
     private final List<ByteSlice> pending = new ArrayList<>();
@@ -33,8 +33,8 @@ final class OrderedLocks {
     private long pendingKeyBytes;
     private long pendingRowBytes;
 
-    OrderedLocks(InternalTransaction transaction, PlanNode.ChangedTable table, RowLock mode) {
-        this.transaction = transaction;
+    OrderedLocks(StatementAccess statement, PlanNode.ChangedTable table, RowLock mode) {
+        this.statement = statement;
         this.table = table;
         this.mode = mode;
     }
@@ -60,7 +60,7 @@ final class OrderedLocks {
         lockSorted(
                 new ArrayList<>(keys),
                 ChangeOperator.LOCK_BATCH_KEYS,
-                batch -> transaction.lock(batch, mode, WaitPolicy.WAIT));
+                batch -> statement.lock(batch, mode, WaitPolicy.WAIT));
     }
 
     private void lockPending() {
@@ -111,7 +111,7 @@ final class OrderedLocks {
         Cancellation.check();
         if (isAscending(keys)) {
             request.accept(keys);
-        } else if (!transaction.constraints().withoutWaiting(() -> request.accept(keys))) {
+        } else if (!statement.constraints().withoutWaiting(() -> request.accept(keys))) {
             lockBatch(keys.subList(0, keys.size() / 2), request);
             lockBatch(keys.subList(keys.size() / 2, keys.size()), request);
         }
@@ -127,7 +127,7 @@ final class OrderedLocks {
     }
 
     private void lockAndNoteGone(List<ByteSlice> keys) {
-        List<LockedRow> locked = transaction.lock(keys, mode, WaitPolicy.WAIT);
+        List<LockedRow> locked = statement.lock(keys, mode, WaitPolicy.WAIT);
         for (int i = 0; i < keys.size(); i++) {
             if (locked.get(i).value() == null) {
                 gone.add(keys.get(i));

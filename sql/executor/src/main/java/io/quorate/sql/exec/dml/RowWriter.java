@@ -31,7 +31,7 @@ import io.quorate.sql.type.Types;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -51,7 +51,7 @@ final class RowWriter implements TableWriter {
     private final List<PlanNode.NamedCheck> statementChecks;
     private final ConstraintChecks pending;
     private final Frame frame;
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
 
     /// Null unless the table is published.
     private final @Nullable TableCapture capture;
@@ -70,7 +70,7 @@ final class RowWriter implements TableWriter {
         this.changed = changed;
         this.pending = frame.run().checks();
         this.frame = frame;
-        this.transaction = frame.context().transaction();
+        this.statement = frame.context().statement();
         this.capture = frame.context().captureOf(table);
     }
 
@@ -103,7 +103,7 @@ final class RowWriter implements TableWriter {
     private void checkStatement(@Nullable Object[] row, BoundCheck.Kind kind) {
         for (PlanNode.NamedCheck check : statementChecks) {
             if (check.kind() == kind
-                    && !transaction.beforeStatement(() -> frame.passes(check.condition(), row))) {
+                    && !statement.beforeStatement(() -> frame.passes(check.condition(), row))) {
                 throw violated(check, row);
             }
         }
@@ -260,7 +260,8 @@ final class RowWriter implements TableWriter {
     public ByteSlice newKey(@Nullable Object[] row) {
         return table.hasHiddenRowId()
                 ? rows.newHiddenKey(
-                        transaction.start(), frame.context().hiddenRowNumbers().getAsInt())
+                        statement.transaction().start(),
+                        frame.context().hiddenRowNumbers().getAsInt())
                 : rows.rowKey(row);
     }
 
@@ -274,11 +275,11 @@ final class RowWriter implements TableWriter {
         ByteSlice value = newVersion(key, row);
         if (table.hasHiddenRowId()) {
             // The key has the start timestamp in it, so nobody else has written it.
-            transaction.overwrite(key, value, transaction.start());
+            statement.overwrite(key, value, statement.transaction().start());
         } else if (isKnownAbsent(table.primary(), key, absent)) {
-            transaction.put(key, value);
+            statement.put(key, value);
         } else {
-            transaction.insert(key, value, duplicate(table.primary(), row));
+            statement.insert(key, value, duplicate(table.primary(), row));
         }
         for (IndexDescriptor index : table.secondary()) {
             List<IndexEntry> entries =
@@ -286,7 +287,7 @@ final class RowWriter implements TableWriter {
             for (int i = 0; i < entries.size(); i++) {
                 IndexEntry entry = entries.get(i);
                 if (isKnownAbsent(index, entry.key(), absent) && !index.isExclusion()) {
-                    transaction.put(entry.key(), entry.value());
+                    statement.put(entry.key(), entry.value());
                 } else {
                     writeEntry(index, entry, key, row);
                 }
@@ -313,9 +314,9 @@ final class RowWriter implements TableWriter {
             }
             return RowVersions.NO_WRITER;
         }
-        if (transaction.startedAt() == null) {
+        if (statement.transaction().startedAt() == null) {
             // The write needs a snapshot too. In this order, one timestamp serves as both.
-            transaction.readTimestamp();
+            statement.readTimestamp();
         }
         return Types.xid(frame.context().call().writerId(rows.rowPrefix(), isFinal));
     }
@@ -323,7 +324,7 @@ final class RowWriter implements TableWriter {
     /// A function of the statement may have taken the key since it was found absent.
     private boolean isKnownAbsent(
             IndexDescriptor index, ByteSlice key, List<IndexDescriptor> absent) {
-        return absent.contains(index) && !transaction.isWrittenByNested(key);
+        return absent.contains(index) && !statement.isWrittenByNested(key);
     }
 
     /// Counts a new row, and logs it if the table is published.
@@ -379,7 +380,7 @@ final class RowWriter implements TableWriter {
         for (IndexDescriptor index : table.secondary()) {
             removeEntries(index, oldEntries(index, row, key), key);
         }
-        transaction.delete(key);
+        statement.delete(key);
         frame.context().call().noteRowMove(key, null);
         frame.context().count(table, UsageCounter.Kind.DELETES);
         if (capture != null) {
@@ -413,10 +414,10 @@ final class RowWriter implements TableWriter {
             removeEntries(index, outdated, oldKey);
         }
         if (!oldKey.equals(newKey)) {
-            transaction.delete(oldKey);
+            statement.delete(oldKey);
             frame.context().call().noteRowMove(oldKey, null);
         } else if (changesKeyColumn(oldRow, newRow)) {
-            transaction.changesKeyOf(oldKey);
+            statement.changesKeyOf(oldKey);
         }
     }
 
@@ -448,9 +449,9 @@ final class RowWriter implements TableWriter {
         computeOld(oldRow, newRow);
         ByteSlice newValue = newVersion(newKey, newRow);
         if (oldKey.equals(newKey)) {
-            transaction.put(newKey, newValue);
+            statement.put(newKey, newValue);
         } else {
-            transaction.insert(newKey, newValue, duplicate(table.primary(), newRow));
+            statement.insert(newKey, newValue, duplicate(table.primary(), newRow));
             frame.context().call().noteRowMove(oldKey, newKey);
         }
         boolean isHot = oldKey.equals(newKey);
@@ -468,7 +469,7 @@ final class RowWriter implements TableWriter {
                 if (oldEntry == null || isReplaced(index, oldEntry, newEntry)) {
                     writeEntry(index, newEntry, newKey, newRow);
                 } else if (!oldEntry.value().equals(newEntry.value())) {
-                    transaction.writeWithRow(newEntry.key(), newEntry.value(), newKey);
+                    statement.writeWithRow(newEntry.key(), newEntry.value(), newKey);
                 }
             }
         }
@@ -487,8 +488,8 @@ final class RowWriter implements TableWriter {
 
     /// Throws if a function has changed the row since the statement read it.
     private void requireCurrent(ByteSlice key, @Nullable Object[] row, String verb) {
-        if (transaction.isWrittenByNested(key)) {
-            transaction.showNestedWrites();
+        if (statement.isWrittenByNested(key)) {
+            statement.showNestedWrites();
             ByteSlice latest = frame.run().latest().get(key);
             if (latest == null || !rows.rowValue(row).equals(RowVersions.withoutWriter(latest))) {
                 throw NestedChanges.alreadyModified(verb);
@@ -551,11 +552,11 @@ final class RowWriter implements TableWriter {
     private void removeEntry(IndexDescriptor index, IndexEntry entry, ByteSlice rowKey) {
         Cancellation.step();
         boolean isDeferrable = index.isDistinct() && !index.unique();
-        transaction.writeWithRow(entry.key(), null, rowKey);
+        statement.writeWithRow(entry.key(), null, rowKey);
         if ((entry.mustBeUnique() || index.isExclusion() || isDeferrable)
-                && !transaction.isOptimistic()) {
+                && !statement.isOptimistic()) {
             // An insert of a conflicting value must wait to learn whether the entry goes.
-            transaction.changesKeyOf(entry.key());
+            statement.changesKeyOf(entry.key());
         }
     }
 
@@ -563,9 +564,9 @@ final class RowWriter implements TableWriter {
             IndexDescriptor index, IndexEntry entry, ByteSlice rowKey, @Nullable Object[] row) {
         Cancellation.step();
         if (entry.mustBeUnique()) {
-            transaction.insert(entry.key(), entry.value(), duplicate(index, row));
+            statement.insert(entry.key(), entry.value(), duplicate(index, row));
         } else {
-            transaction.writeWithRow(entry.key(), entry.value(), rowKey);
+            statement.writeWithRow(entry.key(), entry.value(), rowKey);
             if (index.isDistinct() || index.isExclusion()) {
                 pending.entered(changed, index, row);
             }

@@ -18,7 +18,7 @@ import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.HeapSize;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -56,7 +56,7 @@ final class TargetRows implements AutoCloseable {
         boolean comesOnce =
                 plan instanceof PlanNode.TableScan || plan instanceof PlanNode.IndexScan;
         return comesOnce
-                        && frame.context().transaction().isOptimistic()
+                        && frame.context().statement().isOptimistic()
                         && !frame.run().hasSeveralChanges()
                 ? new TargetRows(keySlot, frame.run().workspace(), frame.run().hold(input))
                 : lockTargets(plan, frame.run().hold(input), table, mode, frame, _ -> {});
@@ -68,7 +68,7 @@ final class TargetRows implements AutoCloseable {
                         || (plan instanceof PlanNode.IndexScan scan
                                 && scan.access().index().primary()
                                 && !scan.access().isPoint()))
-                && frame.context().transaction().isOptimistic()
+                && frame.context().statement().isOptimistic()
                 && !frame.run().hasSeveralChanges()
                 && !frame.run().callsVolatileRoutine()
                 && PlainScans.isStable(plan);
@@ -126,23 +126,22 @@ final class TargetRows implements AutoCloseable {
         HeldRows found = frame.run().hold(input);
         // A row that a function deletes meanwhile stays a target, so that its write fails.
         return frame.context()
-                .transaction()
+                .statement()
                 .beforeStatement(() -> lockTargets(plan, found, table, mode, frame, onFirst));
     }
 
     /// Locks a row after the statement has written others. False if it is gone.
     static boolean lockBetweenWrites(ByteSlice key, RowLock mode, Frame frame) {
-        InternalTransaction transaction = frame.context().transaction();
-        if (transaction.isOptimistic()) {
+        StatementAccess statement = frame.context().statement();
+        if (statement.isOptimistic()) {
             return true;
         }
         // An earlier row may have taken this key. Once it is locked, that duplicate would not be
         // looked for.
-        transaction.endStatement();
+        statement.checkWrites();
         LockedRow row =
-                transaction
-                        .beforeStatement(
-                                () -> transaction.lock(List.of(key), mode, WaitPolicy.WAIT))
+                statement
+                        .beforeStatement(() -> statement.lock(List.of(key), mode, WaitPolicy.WAIT))
                         .getFirst();
         endIfStale(frame);
         return row.value() != null;
@@ -164,7 +163,7 @@ final class TargetRows implements AutoCloseable {
     private static TargetRows lockFirst(
             PlanNode.IndexScan scan, ByteSlice key, int keySlot, RowLock mode, Frame frame) {
         frame.context().countIndexScans(scan.table().table(), scan.access().index(), 1);
-        ByteSlice value = frame.context().transaction().lockNewest(key, mode);
+        ByteSlice value = frame.context().statement().lockNewest(key, mode);
         TargetRows targets = new TargetRows(keySlot, frame.run().workspace());
         if (value != null) {
             targets.rows.add(
@@ -186,14 +185,14 @@ final class TargetRows implements AutoCloseable {
     }
 
     private static TargetRows lockAny(HeldRows found, int keySlot, Frame frame) {
-        InternalTransaction transaction = frame.context().transaction();
+        StatementAccess statement = frame.context().statement();
         TargetRows targets = new TargetRows(keySlot, frame.run().workspace());
         for (@Nullable Object[] row : found) {
             Cancellation.check();
             ByteSlice key = targets.keyOf(row);
             if (!frame.run().isWritten(key)
-                    && (transaction.isOptimistic()
-                            || transaction
+                    && (statement.isOptimistic()
+                            || statement
                                             .lock(List.of(key), RowLock.KEY_SHARE, WaitPolicy.WAIT)
                                             .getFirst()
                                             .value()
@@ -222,9 +221,9 @@ final class TargetRows implements AutoCloseable {
 
     /// Ends a stale run that would pass outdated rows to a volatile routine, whose locks would stay.
     private static void endIfStale(Frame frame) {
-        InternalTransaction transaction = frame.context().transaction();
-        if (transaction.isRunStale() && frame.run().callsVolatileRoutine()) {
-            transaction.endStatement();
+        StatementAccess statement = frame.context().statement();
+        if (statement.isRunStale() && frame.run().callsVolatileRoutine()) {
+            statement.checkWrites();
         }
     }
 
@@ -235,14 +234,14 @@ final class TargetRows implements AutoCloseable {
             boolean isImmutable,
             Frame frame,
             Consumer<@Nullable Object[]> onFirst) {
-        InternalTransaction transaction = frame.context().transaction();
+        StatementAccess statement = frame.context().statement();
         TargetRows targets = new TargetRows(keySlotOf(table), frame.run().workspace());
-        OrderedLocks locks = new OrderedLocks(transaction, table, mode);
+        OrderedLocks locks = new OrderedLocks(statement, table, mode);
         Set<ByteSlice> keys = new HashSet<>();
         for (@Nullable Object[] row : found) {
             Cancellation.step();
             ByteSlice key = targets.keyOf(row);
-            if (isImmutable && transaction.mayLeaveOut(key, mode)) {
+            if (isImmutable && statement.mayLeaveOut(key, mode)) {
                 continue;
             }
             if (!frame.run().isWritten(key) && keys.add(key)) {
@@ -252,7 +251,7 @@ final class TargetRows implements AutoCloseable {
                     onFirst.accept(row);
                 }
                 targets.rows.add(row);
-                if (!transaction.isOptimistic()) {
+                if (!statement.isOptimistic()) {
                     locks.add(key, ValueSize.ofRow(row));
                 }
             }

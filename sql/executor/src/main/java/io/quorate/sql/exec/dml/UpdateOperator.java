@@ -114,7 +114,7 @@ public final class UpdateOperator extends ChangeOperator {
                 batch -> {
                     try (HeldRows changes =
                             frame().context()
-                                    .transaction()
+                                    .statement()
                                     .beforeStatement(() -> changesOf(batch, writer, width))) {
                         write(changes, writer, width);
                     }
@@ -163,7 +163,7 @@ public final class UpdateOperator extends ChangeOperator {
 
     private @Nullable Object[] compute(@Nullable Object[] source, int width) {
         return frame().context()
-                .transaction()
+                .statement()
                 .beforeStatement(() -> assigned(node, source, width, frame()));
     }
 

@@ -22,7 +22,7 @@ import io.quorate.sql.type.Types;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import io.quorate.txn.internal.UpsertLocks;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,7 +52,7 @@ public final class UpsertOperator extends ChangeOperator {
     private final PlanNode.OnConflict conflict;
 
     private final TableDescriptor table;
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
     private final UpsertLocks locks;
 
     // Looked up by key only. The key of the row under each arbiter key, this statement's writes
@@ -88,8 +88,8 @@ public final class UpsertOperator extends ChangeOperator {
         this.conflict = conflict;
         this.table = node.table().rows().table();
 
-        this.transaction = frame.run().latest();
-        locks = transaction.constraints().upsertLocks(conflict.updates());
+        this.statement = frame.run().latest();
+        locks = statement.constraints().upsertLocks(conflict.updates());
     }
 
     @Override
@@ -176,7 +176,7 @@ public final class UpsertOperator extends ChangeOperator {
 
     /// Finds out what stands under the keys of a batch.
     private void learn(List<Proposal> batch) {
-        transaction.showNestedWrites();
+        statement.showNestedWrites();
         Cancellation.check();
         tentative.forEach(known::remove);
         tentative.clear();
@@ -199,7 +199,7 @@ public final class UpsertOperator extends ChangeOperator {
         tentative.addAll(open.keySet());
         for (ByteSlice key : List.copyOf(open.keySet())) {
             if (frame().run().isWritten(key)) {
-                found(open, key, transaction.get(key));
+                found(open, key, statement.get(key));
             }
         }
         List<ByteSlice> unlocked =
@@ -208,7 +208,7 @@ public final class UpsertOperator extends ChangeOperator {
                         .map(Map.Entry::getKey)
                         .toList();
         if (!unlocked.isEmpty()) {
-            KeyReader there = new KeyReader(transaction);
+            KeyReader there = new KeyReader(statement);
             there.start(unlocked);
             for (KeyValue each = there.next(); each != null; each = there.next()) {
                 found(open, each.key(), each.value());
@@ -249,7 +249,7 @@ public final class UpsertOperator extends ChangeOperator {
     /// The lock of its row protects a secondary entry. To hold the entry while waiting for the row would deadlock with a
     /// writer that deletes the row.
     private boolean locksIfThere(IndexDescriptor arbiter) {
-        return conflict.updates() && (arbiter.primary() || transaction.isOptimistic());
+        return conflict.updates() && (arbiter.primary() || statement.isOptimistic());
     }
 
     /// Notes the value of an arbiter key, and takes the key out of `open`.
@@ -293,7 +293,7 @@ public final class UpsertOperator extends ChangeOperator {
 
     private void lock(List<ByteSlice> keys, BiConsumer<ByteSlice, @Nullable ByteSlice> values) {
         if (!keys.isEmpty()) {
-            List<LockedRow> locked = transaction.lock(keys, RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
+            List<LockedRow> locked = statement.lock(keys, RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
             for (int i = 0; i < keys.size(); i++) {
                 values.accept(keys.get(i), locked.get(i).value());
             }
@@ -319,7 +319,7 @@ public final class UpsertOperator extends ChangeOperator {
                 continue;
             }
             if (exclusions == null) {
-                exclusions = new ExclusionChecker(transaction);
+                exclusions = new ExclusionChecker(statement);
             }
             if (exclusions.excludes(new ExclusionIndex(arbiter.rows(), arbiter.index()), row)) {
                 return true;
@@ -364,11 +364,10 @@ public final class UpsertOperator extends ChangeOperator {
         @Nullable Object[] oldRow = writer.decode(oldKey, valueOf(oldKey));
         @Nullable Object[] both = RowArrays.joined(oldRow, proposal.row());
         if (conflict.filter() != null
-                && !transaction.beforeStatement(() -> frame().passes(conflict.filter(), both))) {
+                && !statement.beforeStatement(() -> frame().passes(conflict.filter(), both))) {
             return;
         }
-        @Nullable Object[] newRow =
-                transaction.beforeStatement(() -> assigned(both, oldRow.length));
+        @Nullable Object[] newRow = statement.beforeStatement(() -> assigned(both, oldRow.length));
         if (triggers != null) {
             Triggers.Updated updated = triggers.update(writer, oldKey, oldRow, newRow);
             if (updated != null) {
@@ -419,7 +418,7 @@ public final class UpsertOperator extends ChangeOperator {
     private ByteSlice valueOf(ByteSlice rowKey) {
         ByteSlice value = knownRows.get(rowKey);
         return Check.present(
-                value == null ? transaction.get(rowKey) : value, "a row to update is locked");
+                value == null ? statement.get(rowKey) : value, "a row to update is locked");
     }
 
     /// Notes what this statement wrote, for the rows that follow.

@@ -19,12 +19,11 @@ import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.ValueSize;
-import io.quorate.txn.api.Transaction.RowCursor;
-import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -350,24 +349,17 @@ public final class LookupJoinOperator implements Operator {
 
     /// The entries that the join needs of each range; null where they are too many.
     private List<@Nullable List<KeyValue>> entriesOf(List<KeyRange> unread) {
-        InternalTransaction transaction = frame.context().transaction();
-        if (!testsExistence() || node.filter() != null || node.residual() != null) {
-            return transaction.scanEach(unread, RANGE_ROWS);
-        }
-        List<@Nullable List<KeyValue>> firsts = new ArrayList<>(unread.size());
-        long bytes = 0;
-        for (RowCursor cursor : transaction.scanAll(unread, false, 1, 1)) {
-            try (cursor) {
-                if (bytes > KeyReader.BATCH_BYTES_MAX) {
-                    firsts.add(null);
-                    continue;
-                }
-                KeyValue first = cursor.next();
-                firsts.add(first == null ? List.of() : List.of(first));
-                bytes += first == null ? 0 : first.key().length() + first.value().length();
-            }
-        }
-        return firsts;
+        boolean needsOne = testsExistence() && node.filter() == null && node.residual() == null;
+        List<List<KeyValue>> found =
+                frame.context()
+                        .statement()
+                        .scan(unread, needsOne ? 1 : RANGE_ROWS, KeyReader.BATCH_BYTES_MAX);
+        return found == null
+                ? Collections.nCopies(unread.size(), null)
+                : found.stream()
+                        .<@Nullable List<KeyValue>>map(
+                                entries -> entries.size() < RANGE_ROWS ? entries : null)
+                        .toList();
     }
 
     private boolean testsExistence() {
@@ -426,7 +418,7 @@ public final class LookupJoinOperator implements Operator {
 
     /// Reads each key into the match at its position. False if the values are too large for one batch.
     private boolean fetch(List<ByteSlice> keys, List<Match> matches) {
-        List<@Nullable ByteSlice> values = KeyReader.tryRead(frame.context().transaction(), keys);
+        List<@Nullable ByteSlice> values = KeyReader.tryRead(frame.context().statement(), keys);
         for (int i = 0; values != null && i < keys.size(); i++) {
             ByteSlice value = values.get(i);
             matches.get(i).stored = value == null ? null : new KeyValue(keys.get(i), value);

@@ -29,9 +29,9 @@ public interface KeySink {
     static KeySink in(InternalTransaction transaction) {
         return (key, value, duplicate) -> {
             if (duplicate == null) {
-                transaction.put(key, value);
+                transaction.statement().put(key, value);
             } else {
-                transaction.insert(key, value, duplicate);
+                transaction.statement().insert(key, value, duplicate);
             }
         };
     }

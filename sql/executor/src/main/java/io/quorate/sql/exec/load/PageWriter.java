@@ -137,8 +137,7 @@ public final class PageWriter implements KeySink {
         // In its old snapshot the owner's next step would take the table for empty. The timestamp
         // is
         // drawn now, since a write by key draws none and would conflict with the pages.
-        owner.beginStatement();
-        owner.readTimestamp();
+        owner.beginStatement().readTimestamp();
     }
 
     private void send() {

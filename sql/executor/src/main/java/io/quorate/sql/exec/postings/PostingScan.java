@@ -9,8 +9,8 @@ import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.inverted.TermQuery;
 import io.quorate.sql.inverted.TermSearch;
-import io.quorate.txn.api.Transaction.RowCursor;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.RowCursors;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -44,7 +44,7 @@ public final class PostingScan implements AutoCloseable {
     /// What a list takes without its pages and its key.
     private static final long LIST_BYTES = 256;
 
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
     private final Workspace workspace;
     private final Account memory;
     private final List<PostingList> lists = new ArrayList<>();
@@ -66,11 +66,8 @@ public final class PostingScan implements AutoCloseable {
     /// @param search of [TermSearches], and neither for all rows nor for none
     /// @param expectedRows how many will be asked for; 0 if unknown
     public PostingScan(
-            TermSearch search,
-            InternalTransaction transaction,
-            Workspace workspace,
-            int expectedRows) {
-        this.transaction = transaction;
+            TermSearch search, StatementAccess statement, Workspace workspace, int expectedRows) {
+        this.statement = statement;
         this.workspace = workspace;
         this.memory = workspace.fixed();
         this.isExact = search.isExact();
@@ -86,7 +83,7 @@ public final class PostingScan implements AutoCloseable {
         return switch (query) {
             case TermQuery.Term(ByteSlice prefix) -> {
                 memory.take(LIST_BYTES + prefix.length());
-                lists.add(new TermPostings(prefix, transaction, memory, () -> pageRowsMax));
+                lists.add(new TermPostings(prefix, statement, memory, () -> pageRowsMax));
                 yield lists.getLast();
             }
             case TermQuery.Range range -> {
@@ -94,7 +91,7 @@ public final class PostingScan implements AutoCloseable {
                 KeyRange entries = new KeyRange(range.from(), range.to());
                 ranges.add(
                         new RangePostings(
-                                entries, transaction, workspace, memory, () -> pageRowsMax));
+                                entries, statement, workspace, memory, () -> pageRowsMax));
                 lists.add(ranges.getLast());
                 yield lists.getLast();
             }
@@ -197,23 +194,12 @@ public final class PostingScan implements AutoCloseable {
                 }
             }
         }
-        TermPostings.readAll(terms, rows, transaction);
+        TermPostings.readAll(terms, rows, statement);
     }
 
     /// The first entries of a range; fewer than asked for only if it has no more.
-    static List<KeyValue> front(InternalTransaction transaction, KeyRange range, int rows) {
-        List<KeyValue> entries = new ArrayList<>();
-        try (RowCursor cursor = transaction.scan(range, false, rows)) {
-            while (entries.size() < rows) {
-                Cancellation.step();
-                KeyValue entry = cursor.next();
-                if (entry == null) {
-                    break;
-                }
-                entries.add(entry);
-            }
-        }
-        return entries;
+    static List<KeyValue> front(StatementAccess statement, KeyRange range, int rows) {
+        return RowCursors.take(statement.scan(range, false, rows), rows);
     }
 
     @Override

@@ -13,7 +13,7 @@ import io.quorate.sql.exec.spill.Sorter;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.row.TermKeys;
 import io.quorate.sql.type.SqlType;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// The entries of a range of terms. They are stored by term, so all must be loaded and sorted before the first row is
 /// known. Spills beyond `work_mem`.
 final class RangePostings extends PostingList implements AutoCloseable {
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
     private final IntSupplier pageRowsMax;
     private final Sorter sorter;
     private KeyRange unloaded;
@@ -30,13 +30,13 @@ final class RangePostings extends PostingList implements AutoCloseable {
 
     RangePostings(
             KeyRange entries,
-            InternalTransaction transaction,
+            StatementAccess statement,
             Workspace workspace,
             Account memory,
             IntSupplier pageRowsMax) {
         super(memory);
         this.unloaded = entries;
-        this.transaction = transaction;
+        this.statement = statement;
         this.pageRowsMax = pageRowsMax;
         this.sorter =
                 new Sorter(
@@ -48,7 +48,7 @@ final class RangePostings extends PostingList implements AutoCloseable {
     void load(int entries) {
         for (int left = entries; left > 0 && sorted == null; ) {
             int rows = Math.min(left, pageRowsMax.getAsInt());
-            List<KeyValue> page = PostingScan.front(transaction, unloaded, rows);
+            List<KeyValue> page = PostingScan.front(statement, unloaded, rows);
             for (KeyValue entry : page) {
                 // A copy does not keep the entry's page alive.
                 byte[] reference = TermKeys.referenceOf(entry.key()).toByteArray();

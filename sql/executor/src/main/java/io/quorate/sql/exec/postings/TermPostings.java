@@ -6,7 +6,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.exec.spill.Account;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,22 +19,19 @@ final class TermPostings extends PostingList {
     private static final int PROBE_ENTRIES = 6;
 
     private final ByteSlice prefix;
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
     private final IntSupplier pageRowsMax;
 
     TermPostings(
-            ByteSlice prefix,
-            InternalTransaction transaction,
-            Account memory,
-            IntSupplier pageRowsMax) {
+            ByteSlice prefix, StatementAccess statement, Account memory, IntSupplier pageRowsMax) {
         super(memory);
         this.prefix = prefix;
-        this.transaction = transaction;
+        this.statement = statement;
         this.pageRowsMax = pageRowsMax;
     }
 
     /// Reads a page of each list, with one request for each region.
-    static void readAll(List<TermPostings> lists, int rows, InternalTransaction transaction) {
+    static void readAll(List<TermPostings> lists, int rows, StatementAccess statement) {
         List<TermPostings> unread = lists;
         while (unread.size() > 1) {
             // The ranges of one request must not overlap, but a query may have a term twice.
@@ -47,8 +44,10 @@ final class TermPostings extends PostingList {
                 }
             }
             List<TermPostings> batch = List.copyOf(distinct.values());
+            List<KeyRange> ranges = batch.stream().map(TermPostings::rest).toList();
             List<List<KeyValue>> pages =
-                    transaction.scanFronts(batch.stream().map(TermPostings::rest).toList(), rows);
+                    Check.present(
+                            statement.scan(ranges, rows, Long.MAX_VALUE), "there is no limit");
             for (int i = 0; i < batch.size(); i++) {
                 batch.get(i).accept(pages.get(i), rows);
             }
@@ -63,7 +62,7 @@ final class TermPostings extends PostingList {
 
     @Override
     void read(int rows) {
-        accept(PostingScan.front(transaction, rest(), rows), rows);
+        accept(PostingScan.front(statement, rest(), rows), rows);
     }
 
     private KeyRange rest() {
@@ -110,7 +109,7 @@ final class TermPostings extends PostingList {
 
     private void probe(List<ByteSlice> candidates, List<ByteSlice> retained) {
         List<ByteSlice> keys = candidates.stream().map(prefix::concat).toList();
-        Map<ByteSlice, ByteSlice> entries = transaction.getAll(keys);
+        Map<ByteSlice, ByteSlice> entries = statement.get(keys);
         for (int i = 0; i < keys.size(); i++) {
             if (entries.containsKey(keys.get(i))) {
                 retained.add(candidates.get(i));

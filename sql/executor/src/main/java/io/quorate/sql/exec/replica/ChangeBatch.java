@@ -24,7 +24,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeBatch {
     private final RemoteTable remote;
     private final TableDescriptor table;
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
     private final SessionFormat format;
     private final @Nullable Object[] parameters;
     private final Input inserted;
@@ -110,7 +110,7 @@ public final class ChangeBatch {
     /// @param context has room for the parameters of both plans
     public ChangeBatch(Plans plans, ExecutionContext context) {
         remote = plans.remote();
-        transaction = context.transaction();
+        statement = context.statement();
         format = context.call().format();
         parameters = context.parameters();
         ConstraintChecks checks = new ConstraintChecks(context.deferred());
@@ -151,7 +151,7 @@ public final class ChangeBatch {
             if (change.identity() == null) {
                 bind(change, null);
                 writer.insert(inserted.row());
-            } else if (!change(next.next().find(transaction), change, locked)) {
+            } else if (!change(next.next().find(statement), change, locked)) {
                 missing++;
             }
         }
@@ -202,7 +202,7 @@ public final class ChangeBatch {
             }
         }
         List<KeyValue> entries =
-                byKey.size() < 2 ? null : transaction.prefetch(List.copyOf(byKey.keySet()));
+                byKey.size() < 2 ? null : statement.prefetch(List.copyOf(byKey.keySet()));
         if (entries == null) {
             return new HashSet<>();
         }
@@ -214,12 +214,12 @@ public final class ChangeBatch {
                         .toList();
         List<ByteSlice> unread = rowKeys.stream().filter(key -> !byKey.containsKey(key)).toList();
         if (!unread.isEmpty()) {
-            transaction.prefetch(unread);
+            statement.prefetch(unread);
         }
-        if (transaction.isOptimistic()) {
+        if (statement.isOptimistic()) {
             return new HashSet<>();
         }
-        transaction.lock(rowKeys, RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
+        statement.lock(rowKeys, RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
         return new HashSet<>(rowKeys);
     }
 
@@ -227,8 +227,8 @@ public final class ChangeBatch {
         if (stored == null) {
             return false;
         }
-        if (!transaction.isOptimistic() && locked.add(stored.key())) {
-            transaction.lock(List.of(stored.key()), RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
+        if (!statement.isOptimistic() && locked.add(stored.key())) {
+            statement.lock(List.of(stored.key()), RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
         }
         @Nullable Object[] oldRow = writer.decode(stored);
         if (change.values() == null) {

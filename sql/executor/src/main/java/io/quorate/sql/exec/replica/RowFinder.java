@@ -15,7 +15,7 @@ import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -104,16 +104,16 @@ final class RowFinder {
         }
 
         /// The first row that matches, among the transaction's own writes too.
-        @Nullable KeyValue find(InternalTransaction transaction) {
+        @Nullable KeyValue find(StatementAccess statement) {
             if (isUnique) {
-                ByteSlice value = transaction.get(prefix);
-                return value == null ? null : rowOf(new KeyValue(prefix, value), transaction);
+                ByteSlice value = statement.get(prefix);
+                return value == null ? null : rowOf(new KeyValue(prefix, value), statement);
             }
             try (Transaction.RowCursor entries =
-                    transaction.scan(KeyRange.prefix(prefix), false, 0)) {
+                    statement.scan(KeyRange.prefix(prefix), false, 0)) {
                 for (KeyValue entry = entries.next(); entry != null; entry = entries.next()) {
                     Cancellation.step();
-                    KeyValue row = rowOf(entry, transaction);
+                    KeyValue row = rowOf(entry, statement);
                     if (matches(rows.decode(row.key(), row.value()))) {
                         return row;
                     }
@@ -122,12 +122,12 @@ final class RowFinder {
             return null;
         }
 
-        private KeyValue rowOf(KeyValue entry, InternalTransaction transaction) {
+        private KeyValue rowOf(KeyValue entry, StatementAccess statement) {
             ByteSlice key = rowKeyOf(entry);
             return key.equals(entry.key())
                     ? entry
                     : new KeyValue(
-                            key, Check.present(transaction.get(key), "an index entry has its row"));
+                            key, Check.present(statement.get(key), "an index entry has its row"));
         }
 
         /// Compares stored forms, which types without an equality have too, and which tell 1.0 from 1.00.

@@ -15,6 +15,7 @@ import io.quorate.sql.feed.log.TableCapture;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// @param usage counts scans and changed rows. Only a session's is read, so the gateway counts for its stages
 /// @param clusterVersion the active one, which limits what is sent to other nodes
 public record ExecutionContext(
-        InternalTransaction transaction,
+        StatementAccess statement,
         @Nullable Object[] parameters,
         CallContext call,
         @Nullable SystemContext system,
@@ -46,6 +47,10 @@ public record ExecutionContext(
         @Nullable CapturedChanges captured,
         UsageTally usage,
         int clusterVersion) {
+    public InternalTransaction transaction() {
+        return statement.transaction();
+    }
+
     public void count(TableDescriptor table, UsageCounter.Kind kind) {
         usage.add(kind.of(table.oid()), 1);
     }
@@ -63,10 +68,10 @@ public record ExecutionContext(
 
     /// Of a part of a plan, where there is no session.
     ///
-    /// @param transaction sees what the session's sees
-    public static ExecutionContext ofPart(InternalTransaction transaction, Workspace workspace) {
+    /// @param statement sees what the session's sees
+    public static ExecutionContext ofPart(StatementAccess statement, Workspace workspace) {
         return new ExecutionContext(
-                transaction,
+                statement,
                 new Object[0],
                 PureContext.INSTANCE,
                 null,
@@ -86,7 +91,7 @@ public record ExecutionContext(
 
     /// Of a run that is not measured, and all done here.
     public ExecutionContext(
-            InternalTransaction transaction,
+            StatementAccess statement,
             @Nullable Object[] parameters,
             CallContext call,
             SystemContext system,
@@ -94,7 +99,7 @@ public record ExecutionContext(
             Workspace workspace,
             @Nullable DeferredChecks deferred) {
         this(
-                transaction,
+                statement,
                 parameters,
                 call,
                 system,
@@ -112,7 +117,7 @@ public record ExecutionContext(
 
     public ExecutionContext withoutDeferral() {
         return new ExecutionContext(
-                transaction,
+                statement,
                 parameters,
                 call,
                 system,
@@ -128,7 +133,7 @@ public record ExecutionContext(
                 clusterVersion);
     }
 
-    ExecutionContext withTransaction(InternalTransaction other) {
+    ExecutionContext withStatement(StatementAccess other) {
         return new ExecutionContext(
                 other,
                 parameters,

@@ -9,8 +9,8 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Footprint;
 import io.quorate.sql.plan.explain.Meter;
-import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.InternalTransaction.InternalView;
+import io.quorate.txn.internal.StatementAccess;
+import io.quorate.txn.internal.TxnStatement.InternalView;
 import org.jspecify.annotations.Nullable;
 
 /// The bookkeeping of one run: what is held for it.
@@ -50,9 +50,9 @@ public final class Run {
     /// For a statement with several changes, none of which sees what another wrote.
     public static Run ofSeveralChanges(
             ExecutionContext context, Evaluators evaluators, OperatorFactory operators) {
-        SeveralChanges several = new SeveralChanges(context.transaction());
+        SeveralChanges several = new SeveralChanges(context.statement());
         return new Run(
-                context.withTransaction(several),
+                context.withStatement(several),
                 evaluators,
                 operators,
                 new ConstraintChecks(context.deferred()),
@@ -76,9 +76,9 @@ public final class Run {
         return several != null && several.isWritten(key);
     }
 
-    /// The transaction for reads that must see all its writes, also those of this statement's other changes.
-    public InternalTransaction latest() {
-        return several == null ? context.transaction() : several.underlying();
+    /// For reads that must see all the transaction's writes, also those of this statement's other changes.
+    public StatementAccess latest() {
+        return several == null ? context.statement() : several.underlying();
     }
 
     /// Whether the statement changes rows inside WITH.

@@ -8,27 +8,28 @@ import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.Transaction.Program;
+import io.quorate.txn.api.Transaction.ProgramCursor;
 import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.ConstraintAccess;
-import io.quorate.txn.internal.ForwardingTransaction;
 import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.ScanOptions;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.BinaryOperator;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The transaction as a statement sees it that changes rows in several places. All of its parts read the rows as they were
+/// The reads and writes of a statement that changes rows in several places. All of its parts read the rows as they were
 /// before it. Its writes take effect at once, so volatile functions and triggers see them.
-final class SeveralChanges extends ForwardingTransaction<InternalTransaction> {
+final class SeveralChanges implements StatementAccess {
     /// What remembering a key takes besides the key.
     private static final long KEY_BYTES = 64;
+
+    private final StatementAccess statement;
 
     // Looked up by key only.
     private final Set<ByteSlice> written = new HashSet<>();
@@ -36,12 +37,12 @@ final class SeveralChanges extends ForwardingTransaction<InternalTransaction> {
     private boolean isFinished;
     private long pinnedBytes;
 
-    SeveralChanges(InternalTransaction transaction) {
-        super(transaction);
+    SeveralChanges(StatementAccess statement) {
+        this.statement = statement;
     }
 
-    InternalTransaction underlying() {
-        return transaction;
+    StatementAccess underlying() {
+        return statement;
     }
 
     boolean isWritten(ByteSlice key) {
@@ -65,18 +66,14 @@ final class SeveralChanges extends ForwardingTransaction<InternalTransaction> {
     }
 
     /// A scan keeps the view with which it began.
-    private <T> T read(Supplier<T> read) {
-        return isFinished ? read.get() : transaction.beforeStatement(read);
+    private <T extends @Nullable Object> T read(Supplier<T> read) {
+        return isFinished ? read.get() : statement.beforeStatement(read);
     }
 
-    private <T> @Nullable T readOrNull(Supplier<@Nullable T> read) {
-        return read(() -> Optional.ofNullable(read.get())).orElse(null);
-    }
-
-    private <T> T locking(List<ByteSlice> keys, Supplier<T> lock) {
+    private <T extends @Nullable Object> T locking(List<ByteSlice> keys, Supplier<T> lock) {
         if (keys.stream().anyMatch(written::contains)) {
             // Once an inserted key is locked, its duplicate would not be looked for.
-            transaction.endStatement();
+            statement.checkWrites();
         }
         return read(lock);
     }
@@ -84,37 +81,31 @@ final class SeveralChanges extends ForwardingTransaction<InternalTransaction> {
     @Override
     public void put(ByteSlice key, ByteSlice value) {
         note(key);
-        transaction.put(key, value);
+        statement.put(key, value);
     }
 
     @Override
     public void insert(ByteSlice key, ByteSlice value, DuplicateError duplicate) {
         note(key);
-        transaction.insert(key, value, duplicate);
+        statement.insert(key, value, duplicate);
     }
 
     @Override
     public void delete(ByteSlice key) {
         note(key);
-        transaction.delete(key);
+        statement.delete(key);
     }
 
     @Override
     public void overwrite(ByteSlice key, @Nullable ByteSlice value, Timestamp readAt) {
         note(key);
-        transaction.overwrite(key, value, readAt);
+        statement.overwrite(key, value, readAt);
     }
 
     @Override
     public void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey) {
         note(key);
-        transaction.writeWithRow(key, value, rowKey);
-    }
-
-    /// Never: the statement has several parts, which must read one snapshot.
-    @Override
-    public boolean prefetchNewest(ByteSlice key) {
-        return false;
+        statement.writeWithRow(key, value, rowKey);
     }
 
     /// Never: the rows of one part may depend on what another returns, so its condition is not fixed.
@@ -123,158 +114,110 @@ final class SeveralChanges extends ForwardingTransaction<InternalTransaction> {
         return false;
     }
 
-    /// None: a view of the transaction would show the writes of other parts.
     @Override
-    public @Nullable InternalView view() {
-        return null;
+    public @Nullable ByteSlice get(ByteSlice key) {
+        return read(() -> statement.get(key));
+    }
+
+    @Override
+    public @Nullable List<@Nullable ByteSlice> get(List<ByteSlice> keys, long bytesMax) {
+        return read(() -> statement.get(keys, bytesMax));
+    }
+
+    @Override
+    public List<RowCursor> scan(List<KeyRange> ranges, ScanOptions options) {
+        return read(() -> statement.scan(ranges, options));
+    }
+
+    @Override
+    public @Nullable List<List<KeyValue>> scan(List<KeyRange> ranges, int rowsMax, long bytesMax) {
+        return read(() -> statement.scan(ranges, rowsMax, bytesMax));
+    }
+
+    @Override
+    public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
+        return read(() -> statement.scan(range, reverse, expectedRows));
+    }
+
+    @Override
+    public List<LockedRow> lock(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
+        return locking(keys, () -> statement.lock(keys, mode, wait));
+    }
+
+    @Override
+    public BitSet lockInOrder(List<ByteSlice> keys, RowLock mode) {
+        return locking(keys, () -> statement.lockInOrder(keys, mode));
+    }
+
+    @Override
+    public @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode) {
+        return locking(List.of(key), () -> statement.lockNewest(key, mode));
     }
 
     // The rest is forwarded.
 
     @Override
-    public Runnable restartPoint() {
-        return transaction.restartPoint();
+    public InternalTransaction transaction() {
+        return statement.transaction();
     }
 
     @Override
-    public ConstraintAccess constraints() {
-        return transaction.constraints();
+    public Timestamp readTimestamp() {
+        return statement.readTimestamp();
     }
 
     @Override
-    public boolean isRunStale() {
-        return transaction.isRunStale();
+    public @Nullable ProgramCursor run(List<KeyRange> ranges, Program program) {
+        return statement.run(ranges, program);
     }
 
     @Override
-    public void checkInserts() {
-        transaction.checkInserts();
+    public @Nullable List<KeyValue> prefetch(List<ByteSlice> keys) {
+        return statement.prefetch(keys);
     }
 
     @Override
-    public boolean hasReadPastStart() {
-        return transaction.hasReadPastStart();
+    public List<@Nullable List<KeyValue>> prefetch(List<KeyRange> ranges, int rowsMax) {
+        return statement.prefetch(ranges, rowsMax);
     }
 
     @Override
-    public void mapWrittenValues(BinaryOperator<ByteSlice> mapping) {
-        transaction.mapWrittenValues(mapping);
+    public void dropPrefetched() {
+        statement.dropPrefetched();
     }
 
     @Override
-    public boolean hasExpired() {
-        return transaction.hasExpired();
-    }
-
-    @Override
-    public Runnable suspendAgeLimit() {
-        return transaction.suspendAgeLimit();
-    }
-
-    @Override
-    public void checkLocks() {
-        transaction.checkLocks();
-    }
-
-    @Override
-    public void setPlanCheck(BooleanSupplier isValid) {
-        transaction.setPlanCheck(isValid);
-    }
-
-    @Override
-    public Runnable suspendStatement(Nesting nesting) {
-        return transaction.suspendStatement(nesting);
+    public <T extends @Nullable Object> T beforeStatement(Supplier<T> read) {
+        return statement.beforeStatement(read);
     }
 
     @Override
     public void showNestedWrites() {
-        transaction.showNestedWrites();
+        statement.showNestedWrites();
     }
 
     @Override
     public boolean isWrittenByNested(ByteSlice key) {
-        return transaction.isWrittenByNested(key);
+        return statement.isWrittenByNested(key);
     }
 
     @Override
-    public int savepointCount() {
-        return transaction.savepointCount();
+    public void changesKeyOf(ByteSlice key) {
+        statement.changesKeyOf(key);
     }
 
     @Override
-    public void keepSavepoints(int count) {
-        transaction.keepSavepoints(count);
+    public boolean isRunStale() {
+        return statement.isRunStale();
     }
 
     @Override
-    public @Nullable ByteSlice get(ByteSlice key) {
-        return readOrNull(() -> transaction.get(key));
+    public ConstraintAccess constraints() {
+        return statement.constraints();
     }
 
     @Override
-    public Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> wanted) {
-        return read(() -> transaction.getAll(wanted));
-    }
-
-    @Override
-    public @Nullable Map<ByteSlice, ByteSlice> tryGetAll(List<ByteSlice> wanted, long bytesMax) {
-        return readOrNull(() -> transaction.tryGetAll(wanted, bytesMax));
-    }
-
-    @Override
-    public List<@Nullable List<KeyValue>> scanEach(List<KeyRange> ranges, int rowsMax) {
-        return read(() -> transaction.scanEach(ranges, rowsMax));
-    }
-
-    @Override
-    public List<List<KeyValue>> scanFronts(List<KeyRange> ranges, int rows) {
-        return read(() -> transaction.scanFronts(ranges, rows));
-    }
-
-    @Override
-    public @Nullable List<@Nullable ByteSlice> tryGetEach(List<ByteSlice> wanted, long bytesMax) {
-        return readOrNull(() -> transaction.tryGetEach(wanted, bytesMax));
-    }
-
-    @Override
-    public List<RowCursor> scanAll(
-            List<KeyRange> ranges, boolean reverse, int expectedRows, int frontRows) {
-        return read(() -> transaction.scanAll(ranges, reverse, expectedRows, frontRows));
-    }
-
-    @Override
-    public List<RowCursor> scanAllBackward(List<KeyRange> ranges, int rows) {
-        return read(() -> transaction.scanAllBackward(ranges, rows));
-    }
-
-    @Override
-    public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
-        return read(() -> transaction.scan(range, reverse, expectedRows));
-    }
-
-    @Override
-    public List<LockedRow> lock(List<ByteSlice> wanted, WaitPolicy wait) {
-        return locking(wanted, () -> transaction.lock(wanted, wait));
-    }
-
-    @Override
-    public List<LockedRow> lock(List<ByteSlice> wanted, RowLock mode, WaitPolicy wait) {
-        return locking(wanted, () -> transaction.lock(wanted, mode, wait));
-    }
-
-    @Override
-    public BitSet lockInOrder(List<ByteSlice> wanted, RowLock mode) {
-        return locking(wanted, () -> transaction.lockInOrder(wanted, mode));
-    }
-
-    @Override
-    public @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode) {
-        return locking(List.of(key), () -> Optional.ofNullable(transaction.lockNewest(key, mode)))
-                .orElse(null);
-    }
-
-    @Override
-    public @Nullable ByteSlice lockNewest(ByteSlice key) {
-        return lockNewest(key, RowLock.UPDATE);
+    public void checkWrites() {
+        statement.checkWrites();
     }
 }

@@ -9,7 +9,8 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.row.Buckets;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.RowCursor;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.ScanOptions;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,7 +41,7 @@ final class BucketMerge implements RowCursor {
     /// Of the pages of all open ranges. Each range holds at least one row, however large.
     private static final long PAGES_BYTES_MAX = Transaction.SCAN_EACH_BYTES_MAX / 2;
 
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
     private final boolean reverse;
 
     private final Comparator<ByteSlice> order;
@@ -83,12 +84,12 @@ final class BucketMerge implements RowCursor {
     /// @param ranges disjoint and not empty, each within one bucket
     /// @param expectedRows sizes the first pages; 0 if unknown
     BucketMerge(
-            InternalTransaction transaction,
+            StatementAccess statement,
             List<KeyRange> ranges,
             int buckets,
             boolean reverse,
             int expectedRows) {
-        this.transaction = transaction;
+        this.statement = statement;
         this.reverse = reverse;
 
         order = reverse ? Buckets.BY_COLUMNS.reversed() : Buckets.BY_COLUMNS;
@@ -168,10 +169,7 @@ final class BucketMerge implements RowCursor {
     /// @param parts ascending
     private void fetch(List<Part> parts, int rows, long pageBytesMax) {
         List<KeyRange> ranges = parts.stream().map(Part::rest).toList();
-        List<RowCursor> cursors =
-                reverse
-                        ? transaction.scanAllBackward(ranges, rows)
-                        : transaction.scanAll(ranges, false, rows, rows);
+        List<RowCursor> cursors = statement.scan(ranges, ScanOptions.first(rows, reverse));
         long bytes = 0;
         long count = 0;
         try {

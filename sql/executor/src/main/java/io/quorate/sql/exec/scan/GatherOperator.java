@@ -96,7 +96,7 @@ public final class GatherOperator implements Operator {
                 && expectedRows > 0
                 && expectedRows <= PROBE_ROWS_MAX) {
             probeRowsLeft = expectedRows + (node.scan().filter() == null ? 0 : PROBE_SLACK_ROWS);
-            probe = frame.context().transaction().scan(ranges.getFirst(), false, probeRowsLeft);
+            probe = frame.context().statement().scan(ranges.getFirst(), false, probeRowsLeft);
         } else {
             pushDown(ranges);
         }

@@ -96,7 +96,7 @@ public final class Gathering implements AutoCloseable {
             code = FragmentPrograms.counting(code);
         }
         ProgramCursor pieces =
-                frame.context().transaction().run(ranges, new Program(code, fragment.isBrief()));
+                frame.context().statement().run(ranges, new Program(code, fragment.isBrief()));
         return pieces == null ? null : new Gathering(node, keyFilters, frame, fragment, pieces);
     }
 

@@ -15,7 +15,7 @@ import io.quorate.sql.plan.TermCondition;
 import io.quorate.sql.row.Buckets;
 import io.quorate.sql.row.TableRows;
 import io.quorate.txn.api.Transaction.RowCursor;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class IndexReader {
     private final boolean entriesOnly;
 
     private final Frame frame;
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
     private final KeyReader batch;
     private Iterator<ByteSlice> points = List.<ByteSlice>of().iterator();
     private @Nullable IndexUnion union;
@@ -60,8 +60,8 @@ public final class IndexReader {
         this.access = access;
         this.entriesOnly = entriesOnly;
         this.frame = frame;
-        this.transaction = frame.context().transaction();
-        this.batch = new KeyReader(transaction);
+        this.statement = frame.context().statement();
+        this.batch = new KeyReader(statement);
     }
 
     /// Begins to read for an outer row.
@@ -83,11 +83,7 @@ public final class IndexReader {
                 ScanCounts.ofRanges(rows, access, access.index(), ranges.size(), frame);
                 cursor =
                         RangeCursor.of(
-                                transaction,
-                                access.index(),
-                                ranges,
-                                access.reverse(),
-                                expectedRows);
+                                statement, access.index(), ranges, access.reverse(), expectedRows);
             }
             case UNION, TERMS -> startSearch(row, expectedRows);
         }
@@ -107,12 +103,12 @@ public final class IndexReader {
                             .toList();
             cursor =
                     RangeCursor.of(
-                            transaction, access.index(), table, access.reverse(), expectedRows);
+                            statement, access.index(), table, access.reverse(), expectedRows);
             return;
         }
         if (!(search.query() instanceof TermQuery.None)) {
 
-            postings = new PostingScan(search, transaction, frame.run().workspace(), expectedRows);
+            postings = new PostingScan(search, statement, frame.run().workspace(), expectedRows);
         }
         if (access.kind() == IndexAccess.Kind.UNION) {
             union = new IndexUnion(rows, access, this::nextPosting, frame, row);

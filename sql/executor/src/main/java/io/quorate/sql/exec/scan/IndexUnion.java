@@ -40,7 +40,7 @@ final class IndexUnion implements AutoCloseable {
             List<KeyRange> ranges = KeyRanges.ranges(rows, access, index, frame, outer);
             ScanCounts.ofRanges(rows, access, index, ranges.size(), frame);
             try (RowCursor entries =
-                    RangeCursor.of(frame.context().transaction(), index, ranges, false, 0)) {
+                    RangeCursor.of(frame.context().statement(), index, ranges, false, 0)) {
                 for (KeyValue entry = entries.next(); entry != null; entry = entries.next()) {
                     // A copy does not keep the row's page alive.
                     ByteSlice key =

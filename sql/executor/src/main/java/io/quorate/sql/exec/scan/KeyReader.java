@@ -3,7 +3,7 @@ package io.quorate.sql.exec.scan;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ public final class KeyReader {
 
     private static final int BATCH_KEYS_MAX = 4_096;
 
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
     private List<ByteSlice> keys = List.of();
     private int position;
 
@@ -28,8 +28,8 @@ public final class KeyReader {
     /// Follows the width of the rows, also from one list of keys to the next.
     private int batchKeys = BATCH_KEYS_MAX;
 
-    public KeyReader(InternalTransaction transaction) {
-        this.transaction = transaction;
+    public KeyReader(StatementAccess statement) {
+        this.statement = statement;
     }
 
     /// Drops what is left of earlier keys.
@@ -61,7 +61,7 @@ public final class KeyReader {
         while (true) {
             int count = Math.min(batchKeys, keys.size() - position);
             List<@Nullable ByteSlice> values =
-                    tryRead(transaction, keys.subList(position, position + count));
+                    tryRead(statement, keys.subList(position, position + count));
             if (values != null) {
                 batch = values;
                 batchEnd = position + count;
@@ -76,13 +76,13 @@ public final class KeyReader {
 
     /// The value of each key, or null. No list if there are several, and their values are too large for one batch.
     public static @Nullable List<@Nullable ByteSlice> tryRead(
-            InternalTransaction transaction, List<ByteSlice> keys) {
+            StatementAccess statement, List<ByteSlice> keys) {
         if (keys.size() > 1) {
-            return transaction.tryGetEach(keys, BATCH_BYTES_MAX);
+            return statement.get(keys, BATCH_BYTES_MAX);
         }
         return keys.isEmpty()
                 ? List.of()
-                : Collections.<@Nullable ByteSlice>singletonList(transaction.get(keys.getFirst()));
+                : Collections.<@Nullable ByteSlice>singletonList(statement.get(keys.getFirst()));
     }
 
     private static long bytesOf(List<@Nullable ByteSlice> values) {

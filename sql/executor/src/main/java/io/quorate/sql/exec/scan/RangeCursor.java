@@ -6,7 +6,8 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.Buckets;
 import io.quorate.txn.api.Transaction.RowCursor;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.ScanOptions;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -23,7 +24,7 @@ final class RangeCursor implements RowCursor {
     /// Under a LIMIT, the first batch supposes so many rows in each range.
     private static final int SUPPOSED_RANGE_ROWS = 16;
 
-    private final InternalTransaction transaction;
+    private final StatementAccess statement;
 
     private final boolean reverse;
     private int expectedRows;
@@ -37,7 +38,7 @@ final class RangeCursor implements RowCursor {
     /// @param ranges as from [KeyRanges#ranges]
     /// @param expectedRows sizes the first pages; 0 if unknown
     static RowCursor of(
-            InternalTransaction transaction,
+            StatementAccess statement,
             IndexDescriptor index,
             List<KeyRange> ranges,
             boolean reverse,
@@ -45,16 +46,13 @@ final class RangeCursor implements RowCursor {
         return index.hashBuckets() == 0
                         || ranges.isEmpty()
                         || Buckets.isSameBucket(ranges.getFirst().start(), ranges.getLast().start())
-                ? new RangeCursor(transaction, ranges, reverse, expectedRows)
-                : new BucketMerge(transaction, ranges, index.hashBuckets(), reverse, expectedRows);
+                ? new RangeCursor(statement, ranges, reverse, expectedRows)
+                : new BucketMerge(statement, ranges, index.hashBuckets(), reverse, expectedRows);
     }
 
     private RangeCursor(
-            InternalTransaction transaction,
-            List<KeyRange> ranges,
-            boolean reverse,
-            int expectedRows) {
-        this.transaction = transaction;
+            StatementAccess statement, List<KeyRange> ranges, boolean reverse, int expectedRows) {
+        this.statement = statement;
         this.unopened = ranges;
         this.batchRanges =
                 expectedRows == 0
@@ -92,14 +90,11 @@ final class RangeCursor implements RowCursor {
         unopened = reverse ? unopened.subList(0, size - count) : unopened.subList(count, size);
         batchRanges = Math.min(BATCH_RANGES_MAX, 2 * batchRanges);
         if (count == 1) {
-            return List.of(transaction.scan(batch.getFirst(), reverse, expectedRows));
+            return List.of(statement.scan(batch.getFirst(), reverse, expectedRows));
         }
+        int firstRows = expectedRows == 0 ? FRONT_ROWS : Math.min(expectedRows, FRONT_ROWS);
         List<RowCursor> cursors =
-                transaction.scanAll(
-                        batch,
-                        reverse,
-                        expectedRows,
-                        expectedRows == 0 ? FRONT_ROWS : Math.min(expectedRows, FRONT_ROWS));
+                statement.scan(batch, ScanOptions.ofShortRanges(reverse, expectedRows, firstRows));
         return reverse ? cursors.reversed() : cursors;
     }
 

@@ -11,7 +11,7 @@ import io.quorate.sql.exec.runtime.Invocations;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -167,12 +167,12 @@ final class ScanPrefetcher {
         if (wanted.isEmpty()) {
             return;
         }
-        InternalTransaction transaction = frame.context().transaction();
+        StatementAccess statement = frame.context().statement();
         frame.statement()
-                .<Frame.Resource>kept(ScanPrefetcher.class, () -> transaction::dropPrefetched);
+                .<Frame.Resource>kept(ScanPrefetcher.class, () -> statement::dropPrefetched);
         List<KeyValue> entries = new ArrayList<>();
         if (access.isPoint()) {
-            List<KeyValue> found = transaction.prefetch(List.copyOf(wanted.keySet()));
+            List<KeyValue> found = statement.prefetch(List.copyOf(wanted.keySet()));
             if (found != null) {
                 unused.addAll(wanted.values());
                 entries.addAll(found);
@@ -183,7 +183,7 @@ final class ScanPrefetcher {
                     expectedRows == 0 || expectedRows > RANGE_ROWS
                             ? RANGE_ROWS
                             : expectedRows + SPARE_ROWS;
-            List<@Nullable List<KeyValue>> found = transaction.prefetchEach(ranges, rowsMax);
+            List<@Nullable List<KeyValue>> found = statement.prefetch(ranges, rowsMax);
             for (int i = 0; i < ranges.size(); i++) {
                 List<KeyValue> rows = found.get(i);
                 if (rows != null) {
@@ -192,7 +192,7 @@ final class ScanPrefetcher {
                 }
             }
         }
-        if (!access.index().primary() && !node.isIndexOnly() && !fetchRows(entries, transaction)) {
+        if (!access.index().primary() && !node.isIndexOnly() && !fetchRows(entries, statement)) {
             unused.clear();
         }
     }
@@ -204,10 +204,10 @@ final class ScanPrefetcher {
     }
 
     /// False if the rows are too large for one batch.
-    private boolean fetchRows(List<KeyValue> entries, InternalTransaction transaction) {
+    private boolean fetchRows(List<KeyValue> entries, StatementAccess statement) {
         List<ByteSlice> keys = new ArrayList<>(entries.size());
         entries.forEach(entry ->
                 keys.add(node.table().rowKeyOf(access.index(), entry.key(), entry.value())));
-        return keys.isEmpty() || transaction.prefetch(keys) != null;
+        return keys.isEmpty() || statement.prefetch(keys) != null;
     }
 }

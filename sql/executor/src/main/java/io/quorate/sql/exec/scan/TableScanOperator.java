@@ -62,7 +62,7 @@ public final class TableScanOperator implements Operator {
             }
             cursor =
                     frame.context()
-                            .transaction()
+                            .statement()
                             .scan(part == null ? rangeOf(node) : part, false, expectedRows);
         }
     }

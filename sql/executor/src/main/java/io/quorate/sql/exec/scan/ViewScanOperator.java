@@ -14,6 +14,7 @@ import io.quorate.sql.plan.PlanNode;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,14 +65,19 @@ public final class ViewScanOperator implements Operator {
                         : (Long)
                                 ExpressionCompiler.evaluatorOf(key)
                                         .evaluate(frame, Evaluator.NO_ROW);
+        Supplier<Stream<@Nullable Object[]>> read =
+                () ->
+                        key != null && oid == null
+                                ? Stream.empty()
+                                : source.read(
+                                        context.transaction(),
+                                        Check.present(context.system(), "a session reads the view")
+                                                .schema(),
+                                        oid);
         stored =
-                key != null && oid == null
-                        ? Stream.empty()
-                        : source.read(
-                                context.transaction(),
-                                Check.present(context.system(), "a session reads the view")
-                                        .schema(),
-                                oid);
+                frame.run().hasSeveralChanges()
+                        ? context.statement().beforeStatement(read)
+                        : read.get();
         rows = stored.iterator();
         return rows.hasNext();
     }

@@ -185,8 +185,11 @@ public final class CapturedChanges {
             rest = rest.slice(room);
             InternalTransaction writer = transaction.get();
             // The key has the start timestamp in it, so nobody else has written it.
-            writer.overwrite(
-                    LogKeys.chunk(writer.start(), chunks++), last.toSlice(), writer.start());
+            writer.statement()
+                    .overwrite(
+                            LogKeys.chunk(writer.start(), chunks++),
+                            last.toSlice(),
+                            writer.start());
             last = new ByteWriter();
         }
         last.putRaw(rest);

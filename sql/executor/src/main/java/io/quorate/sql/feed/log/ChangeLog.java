@@ -85,7 +85,9 @@ public final class ChangeLog {
                         LogKeys.epochOf(now.millis()) + LogKeys.EPOCHS_AHEAD_MAX);
         Writer writer = take(now, head.start());
         try {
-            transaction.overwrite(LogKeys.head(database, epoch, writer.id()), head.encode(), now);
+            transaction
+                    .statement()
+                    .overwrite(LogKeys.head(database, epoch, writer.id()), head.encode(), now);
             Timestamp committed = commit.apply(LogKeys.deadlineOf(epoch));
             giveBack(new Writer(writer.id(), committed));
             loggedBytes.add(
@@ -196,7 +198,8 @@ public final class ChangeLog {
             KeyRange chunks = new KeyRange(LogKeys.CHUNKS, LogKeys.chunk(safePoint, 0));
             oldest = firstKey(transaction, chunks);
             if (oldest != null) {
-                KeyRange old = committedBy(chunks, safePoint, transaction.readTimestamp());
+                KeyRange old =
+                        committedBy(chunks, safePoint, transaction.statement().readTimestamp());
                 if (old.contains(oldest)) {
                     dead.add(old);
                 }
@@ -222,7 +225,7 @@ public final class ChangeLog {
     }
 
     private static @Nullable ByteSlice firstKey(InternalTransaction transaction, KeyRange range) {
-        try (Transaction.RowCursor rows = transaction.scan(range, false, 1)) {
+        try (Transaction.RowCursor rows = transaction.statement().scan(range, false, 1)) {
             KeyValue first = rows.next();
             return first == null ? null : first.key();
         }

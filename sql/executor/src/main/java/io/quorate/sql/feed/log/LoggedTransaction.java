@@ -129,7 +129,7 @@ public final class LoggedTransaction {
         InternalTransaction reader =
                 transactions.readAt(Timestamp.of(Lsn.millisOfCommit(commit) + 1, 0));
         try {
-            Map<ByteSlice, ByteSlice> found = reader.getAll(keys);
+            Map<ByteSlice, ByteSlice> found = reader.statement().get(keys);
             for (ByteSlice key : keys) {
                 ByteSlice chunk = found.get(key);
                 if (chunk == null) {

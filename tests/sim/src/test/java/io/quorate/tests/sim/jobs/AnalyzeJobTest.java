@@ -18,6 +18,7 @@ import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -115,7 +116,7 @@ final class AnalyzeJobTest {
                                                         job,
                                                         fragment,
                                                         KeyRange.prefix(Keys.ROWS),
-                                                        reader));
+                                                        InternalTransaction.of(reader)));
                     } finally {
                         reader.rollback();
                     }

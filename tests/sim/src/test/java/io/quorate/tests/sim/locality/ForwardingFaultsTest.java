@@ -20,9 +20,9 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions;
 import java.time.Duration;
 import java.util.Arrays;
@@ -426,34 +426,45 @@ class ForwardingFaultsTest {
 
     @Test
     void anAbandonedLeafLeavesTheLocksThatItsRootHasTakenSince() {
-        Transaction root = beginWithLock();
+        InternalTransaction root = beginWithLock();
         LeafTransactions.Leaf leaf = leafOf(root);
         assertThat(lock(leader, leaf.transaction(), SECOND)).isEmpty();
         assertThat(lock(gateway, root, SECOND)).isEmpty();
 
         world.run(cluster.node(leader).env(), leaf::abandon);
-        assertThat(lock(third, cluster.node(third).transactions().begin(LOCKING), SECOND))
+        assertThat(
+                        lock(
+                                third,
+                                InternalTransaction.of(
+                                        cluster.node(third).transactions().begin(LOCKING)),
+                                SECOND))
                 .isEqualTo("55P03");
     }
 
     @Test
     void anAbandonedLeafReleasesTheLocksOfAStartThatItDrew() {
-        LeafTransactions.Leaf leaf = leafOf(cluster.node(gateway).transactions().begin(LOCKING));
+        LeafTransactions.Leaf leaf =
+                leafOf(InternalTransaction.of(cluster.node(gateway).transactions().begin(LOCKING)));
         assertThat(lock(leader, leaf.transaction(), SECOND)).isEmpty();
 
         world.run(cluster.node(leader).env(), leaf::abandon);
-        assertThat(lock(third, cluster.node(third).transactions().begin(LOCKING), SECOND))
+        assertThat(
+                        lock(
+                                third,
+                                InternalTransaction.of(
+                                        cluster.node(third).transactions().begin(LOCKING)),
+                                SECOND))
                 .isEmpty();
     }
 
     @Test
     void aLeafOfACommittedTransactionFailsWithoutAnInternalError() {
-        Transaction root = beginWithLock();
+        InternalTransaction root = beginWithLock();
         LeafTransactions.Leaf leaf = leafOf(root);
         world.run(
                 cluster.node(gateway).env(),
                 () -> {
-                    root.put(SECOND, FIRST);
+                    root.statement().put(SECOND, FIRST);
                     root.commit(Timestamp.MAX);
                 });
 
@@ -534,25 +545,28 @@ class ForwardingFaultsTest {
         return cluster.node(node).transactions().leaves();
     }
 
-    private Transaction beginWithLock() {
-        Transaction root = cluster.node(gateway).transactions().begin(LOCKING);
+    private InternalTransaction beginWithLock() {
+        InternalTransaction root =
+                InternalTransaction.of(cluster.node(gateway).transactions().begin(LOCKING));
         assertThat(lock(gateway, root, FIRST)).isEmpty();
         return root;
     }
 
-    private LeafTransactions.Leaf leafOf(Transaction root) {
+    private LeafTransactions.Leaf leafOf(InternalTransaction root) {
         ByteSlice seed =
                 on(gateway, () -> leaves(gateway).fork(root, List.of(KeyRange.ALL), false).seed());
         return on(leader, () -> leaves(leader).beginLeaf(seed));
     }
 
     /// The SQLSTATE; empty on success.
-    private String lock(NodeId node, Transaction transaction, ByteSlice key) {
+    private String lock(NodeId node, InternalTransaction transaction, ByteSlice key) {
         return on(
                 node,
                 () -> {
                     try {
-                        transaction.lock(List.of(key), RowLock.UPDATE, WaitPolicy.NOWAIT);
+                        transaction
+                                .statement()
+                                .lock(List.of(key), RowLock.UPDATE, WaitPolicy.NOWAIT);
                         return "";
                     } catch (QuorateException error) {
                         return error.code().sqlState();

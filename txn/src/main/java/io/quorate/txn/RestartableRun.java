@@ -8,11 +8,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The runs of one READ COMMITTED statement that takes locks.
+/// One run of a READ COMMITTED statement that takes locks.
 ///
 /// A run that meets a newer row is *stale*. It goes on at its snapshot, only to lock all that it needs, and is then taken
 /// back. It fires no more triggers. The next run finds those rows unchanged, however many writers there are.
-final class StatementRuns {
+final class RestartableRun {
     /// Rows that are new to a run can make it stale too. After so many runs, an UPDATE or DELETE with immutable
     /// conditions leaves them out, since it would never end beside writers that insert rows and then change them.
     private static final int RUNS_WITH_NEW_ROWS = 2;
@@ -38,13 +38,22 @@ final class StatementRuns {
     private int lockMark;
 
     /// The rows that an upsert has skipped in any run. Looked up by key only.
-    private final Set<ByteSlice> skipped = new HashSet<>();
+    private Set<ByteSlice> skipped = Set.of();
 
-    /// See [io.quorate.txn.api.Transaction#runRestartable].
+    /// The run of the next handle, with what it needs from this one if it repeats the statement.
+    RestartableRun next() {
+        RestartableRun next = new RestartableRun();
+        next.isComplete = isComplete;
+        next.metDeleted = metDeleted;
+        next.skipped = skipped;
+        return next;
+    }
+
+    /// See [io.quorate.txn.internal.TxnStatement#runRestartable].
     void run(int number, int heldLocks, Runnable statement) {
         lockMark = heldLocks;
         if (number == 0) {
-            skipped.clear();
+            skipped = Set.of();
         }
         // A deleted row may have moved to another key, which the next run must not leave out.
         keepsToLocked = number >= RUNS_WITH_NEW_ROWS && isComplete && !metDeleted;
@@ -78,6 +87,9 @@ final class StatementRuns {
     }
 
     void noteSkipped(List<ByteSlice> keys) {
+        if (skipped.isEmpty()) {
+            skipped = new HashSet<>();
+        }
         keys.stream().limit(SKIPPED_KEYS_MAX - skipped.size()).forEach(skipped::add);
     }
 

@@ -9,55 +9,48 @@ import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Isolation;
-import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
+import io.quorate.txn.buffer.VisibleWrites;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.commit.CommitPlan;
+import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.read.SnapshotReader;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Buffers a transaction's writes, each with its *floor*: the timestamp after which another transaction's version of the
+/// Buffers one statement's writes, each with its *floor*: the timestamp after which another transaction's version of the
 /// key is a conflict.
 ///
 /// A write is taken to be computed from the version of the key in its statement's view, or from its absence there. No
 /// caller has a say in that. Without a lock the view's timestamp is the floor, which the commit checks. Under a lock the
 /// version is checked here. Only the new keys of blind inserts have no floor.
-final class TransactionWrites {
+final class StatementWrites {
     private static final int CHECKED_KEYS_MAX = 256;
 
-    private final Services services;
-    private final TransactionOptions options;
-    private final TransactionLifetime lifetime;
-    private final Snapshots snapshots;
+    private final TransactionParts parts;
     private final MutationBuffer buffer;
     private final TransactionLocks locks;
-    private final RowLocking locking;
+    private final StatementView view;
+    private final VisibleWrites visible;
+    private final StatementLocks locking;
 
-    /// The latest timestamp given to [#overwrite].
-    private Timestamp readElsewhere = Timestamp.ZERO;
-
-    /// Whether the running statement makes [blind inserts][ConstraintReads#beginBlindInserts].
+    /// Whether the statement makes [blind inserts][ConstraintReads#beginBlindInserts].
     private boolean isBlind;
 
-    TransactionWrites(
-            Services services,
-            TransactionOptions options,
-            TransactionLifetime lifetime,
-            Snapshots snapshots,
-            MutationBuffer buffer,
-            TransactionLocks locks,
-            RowLocking locking) {
-        this.services = services;
-        this.options = options;
-        this.lifetime = lifetime;
-        this.snapshots = snapshots;
-        this.buffer = buffer;
-        this.locks = locks;
+    StatementWrites(
+            TransactionParts parts,
+            StatementView view,
+            VisibleWrites visible,
+            StatementLocks locking) {
+        this.parts = parts;
+        this.view = view;
+        this.visible = visible;
         this.locking = locking;
+        buffer = parts.buffer();
+        locks = parts.locks();
     }
 
     boolean isBlind() {
@@ -69,48 +62,55 @@ final class TransactionWrites {
     }
 
     void put(ByteSlice key, ByteSlice value) {
-        lifetime.checkWritable();
+        beginWrite();
+        requireOwnVersionRead(key);
         write(key, value);
     }
 
     void delete(ByteSlice key) {
-        lifetime.checkWritable();
+        beginWrite();
+        requireOwnVersionRead(key);
         write(key, null);
-        if (locks.held(key) != null) {
-            locking.defer(key, RowLock.UPDATE);
+    }
+
+    /// From its first write on, a statement reads all writes of its transaction.
+    private void beginWrite() {
+        parts.lifetime().checkWritable();
+        visible.showAll();
+    }
+
+    /// The statement's view lacks the versions that its functions and triggers write. It may replace one only after reading it by key.
+    private void requireOwnVersionRead(ByteSlice key) {
+        if (visible.hasUnreadNested(key)) {
+            throw Conflicts.changedByNested();
         }
     }
 
     void overwrite(ByteSlice key, @Nullable ByteSlice value, Timestamp readAt) {
-        lifetime.checkWritable();
+        beginWrite();
         buffer.put(key, value, null, readAt);
-        readElsewhere = Timestamp.max(readElsewhere, readAt);
+        parts.snapshots().noteRead(readAt);
     }
 
     void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey) {
+        beginWrite();
         if (isBlind && value != null && !buffer.has(key)) {
-            lifetime.checkWritable();
             buffer.put(key, value, null, CommitPlan.NO_FLOOR);
             return;
         }
         HeldLock row = locks.held(rowKey);
-        if (options.isolation() != Isolation.READ_COMMITTED
-                || snapshots.timestampIfChosen() != null
+        if (parts.options().isolation() != Isolation.READ_COMMITTED
+                || view.timestampIfChosen() != null
                 || row == null
                 || !row.mode().covers(RowLock.NO_KEY_UPDATE)
                 || locks.held(key) != null
-                || !services.env().allows(Shortcut.ENTRY_WITH_ROW)) {
-            if (value == null) {
-                delete(key);
-            } else {
-                put(key, value);
-            }
+                || !parts.services().env().allows(Shortcut.ENTRY_WITH_ROW)) {
+            write(key, value);
             return;
         }
-        lifetime.checkWritable();
         // The key's last writer wrote the row too, or was a backfill that ended before this node
         // learned of its index.
-        Timestamp floor = Timestamp.max(row.since(), services.oracle().lastSeen());
+        Timestamp floor = Timestamp.max(row.since(), parts.services().oracle().lastSeen());
         Write before = buffer.get(key);
         buffer.put(
                 key,
@@ -125,7 +125,7 @@ final class TransactionWrites {
         HeldLock held = locks.held(key);
         Timestamp floor;
         if (held == null || held.mode() == RowLock.KEY_SHARE) {
-            snapshots.requireTimestampOf(key);
+            view.requireTimestampOf(key);
             floor = floorOver(before);
         } else {
             locking.requireNewest(key);
@@ -133,12 +133,15 @@ final class TransactionWrites {
         }
         noteReplaced(key, before);
         buffer.put(key, value, before == null ? null : before.duplicate(), floor);
+        if (value == null && held != null) {
+            locking.defer(key, RowLock.UPDATE);
+        }
     }
 
     /// A put over this transaction's deletion replaces the row, which must still conflict with KEY SHARE. In
     /// pessimistic mode the deletion has seen to that.
     private void noteReplaced(ByteSlice key, @Nullable Write before) {
-        if (!locking.isPessimistic() && before != null && before.value() == null) {
+        if (!parts.isPessimistic() && before != null && before.value() == null) {
             locks.note(key, RowLock.UPDATE, before.floor());
         }
     }
@@ -146,13 +149,11 @@ final class TransactionWrites {
     /// The floor of an unlocked key. What this transaction wrote there before came from an
     /// older snapshot, and the new value comes from that.
     private Timestamp floorOver(@Nullable Write before) {
-        return before == null
-                ? snapshots.timestamp()
-                : Timestamp.min(before.floor(), snapshots.timestamp());
+        return before == null ? view.timestamp() : Timestamp.min(before.floor(), view.timestamp());
     }
 
     void insert(ByteSlice key, ByteSlice value, DuplicateError duplicate) {
-        lifetime.checkWritable();
+        beginWrite();
         Write before = buffer.get(key);
         if (before != null && before.value() != null) {
             throw duplicate.of(key, value);
@@ -161,25 +162,25 @@ final class TransactionWrites {
         DuplicateError atCommit = before == null ? duplicate : before.duplicate();
         if (before == null
                 && locking.covers(key, RowLock.NO_KEY_UPDATE)
-                && snapshots.reader().get(key) != null) {
+                && view.reader().get(key) != null) {
             throw duplicate.of(key, value);
         }
         noteReplaced(key, before);
         Timestamp floor;
         if (before == null) {
-            floor = isBlind ? CommitPlan.NO_FLOOR : snapshots.timestamp();
+            floor = isBlind ? CommitPlan.NO_FLOOR : view.timestamp();
         } else {
             floor = locks.holds(key, RowLock.NO_KEY_UPDATE) ? before.floor() : floorOver(before);
         }
         buffer.put(key, value, atCommit, floor);
-        if (locking.isPessimistic()) {
+        if (parts.isPessimistic()) {
             locking.defer(key, RowLock.NO_KEY_UPDATE);
         }
     }
 
     /// A key whose lock is held was checked when that was taken.
-    void checkInsertsSince(int mark) {
-        for (int from = mark; from < buffer.mark(); from += CHECKED_KEYS_MAX) {
+    void checkInserts() {
+        for (int from = visible.start(); from < buffer.mark(); from += CHECKED_KEYS_MAX) {
             Cancellation.check();
             List<ByteSlice> keys =
                     IntStream.range(from, Math.min(buffer.mark(), from + CHECKED_KEYS_MAX))
@@ -204,12 +205,8 @@ final class TransactionWrites {
 
     /// At READ COMMITTED a key that was committed during the statement is a duplicate too.
     private SnapshotReader duplicateReader() {
-        return options.isolation() == Isolation.READ_COMMITTED
-                ? snapshots.unvalidatedReader(services.oracle().next())
-                : snapshots.reader();
-    }
-
-    Timestamp readElsewhere() {
-        return readElsewhere;
+        return parts.options().isolation() == Isolation.READ_COMMITTED
+                ? parts.snapshots().unvalidatedReader(parts.services().oracle().next())
+                : view.reader();
     }
 }

@@ -3,19 +3,16 @@ package io.quorate.txn;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Shortcut;
 import io.quorate.region.api.HeldLock;
-import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
-import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction.LockedRow;
-import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
+import io.quorate.txn.buffer.VisibleWrites;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.lock.Conflicts;
-import io.quorate.txn.lock.LockedValues;
 import io.quorate.txn.read.LockedRows;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -23,61 +20,75 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Locks rows for statements: decides which keys need a request and at what timestamp, and returns the locked values.
+/// Locks rows for one statement: decides which keys need a request and at what timestamp, and returns the locked values.
 /// [TransactionLocks] keeps what is held.
 ///
 /// A held lock rules out conflicting commits only after its own timestamp. A function or trigger locks at a later snapshot
 /// than its calling statement, so a statement relies on a lock only if that [covers][#covers] its snapshot. Otherwise it
 /// requests the lock again, in place of the read of the row.
-final class RowLocking {
+final class StatementLocks {
     /// Deferred locks are taken when there are this many, or else at the end of the statement.
     private static final int DEFERRED_MAX = 1 << 15;
 
-    private final Services services;
-    private final TransactionOptions options;
+    private final TransactionParts parts;
     private final TransactionLifetime lifetime;
-    private final Snapshots snapshots;
     private final MutationBuffer buffer;
     private final TransactionLocks locks;
-    private final TransactionReads reads;
-    private final LockedValues lockedValues;
+    private final StatementView view;
+    private final VisibleWrites visible;
+    private final StatementReads reads;
 
-    /// The locks that the running statement has yet to take: on what it inserted, and where it changed a key.
+    /// Is told of the newer rows that the locks meet.
+    private RestartableRun run;
+
+    /// The locks that the statement has yet to take: on what it inserted, and where it changed a key.
     /// They are in the order of the writes.
-    private Map<ByteSlice, RowLock> deferred = new LinkedHashMap<>();
+    private final Map<ByteSlice, RowLock> deferred = new LinkedHashMap<>();
 
-    RowLocking(
-            Services services,
-            TransactionOptions options,
-            TransactionLifetime lifetime,
-            Snapshots snapshots,
-            MutationBuffer buffer,
-            TransactionLocks locks,
-            TransactionReads reads) {
-        this.services = services;
-        this.options = options;
-        this.lifetime = lifetime;
-        this.snapshots = snapshots;
-        this.buffer = buffer;
-        this.locks = locks;
+    StatementLocks(
+            TransactionParts parts,
+            StatementView view,
+            VisibleWrites visible,
+            StatementReads reads,
+            RestartableRun run) {
+        this.parts = parts;
+        this.view = view;
+        this.visible = visible;
         this.reads = reads;
-        lockedValues = new LockedValues(services.env().clock());
+        this.run = run;
+        lifetime = parts.lifetime();
+        buffer = parts.buffer();
+        locks = parts.locks();
     }
 
-    boolean isPessimistic() {
-        return options.lockMode() == LockMode.PESSIMISTIC && !options.autocommit();
+    RestartableRun run() {
+        return run;
+    }
+
+    /// Runs work in which a newer row throws NEWER_ROW at once, and does not make the run stale.
+    void outsideRun(Runnable work) {
+        RestartableRun own = run;
+        run = new RestartableRun();
+        try {
+            work.run();
+        } finally {
+            run = own;
+        }
+    }
+
+    boolean mayLeaveOut(ByteSlice key, RowLock mode) {
+        return run.keepsToLocked() && !locks.holds(key, mode);
     }
 
     /// Whether the key is locked, and has no conflicting commit that the statement's view lacks. A snapshot that is yet to
     /// be chosen lacks none, and a stale run is discarded anyway.
     boolean covers(ByteSlice key, RowLock mode) {
-        Timestamp snapshot = snapshots.timestampIfChosen();
-        return snapshot == null || locks.runs().isStale()
+        Timestamp snapshot = view.timestampIfChosen();
+        return snapshot == null || run.isStale()
                 ? locks.holds(key, mode)
                 : locks.table().covers(key, mode, snapshot);
     }
@@ -86,8 +97,9 @@ final class RowLocking {
     void requireNewest(ByteSlice key) {
         if (!covers(key, RowLock.SHARE)) {
             locks.takeKeys(
+                    run,
                     List.of(key),
-                    new HeldLock(RowLock.NO_KEY_UPDATE, snapshots.timestamp()),
+                    new HeldLock(RowLock.NO_KEY_UPDATE, view.timestamp()),
                     WaitPolicy.WAIT,
                     null);
         }
@@ -100,14 +112,15 @@ final class RowLocking {
     BitSet lockInOrder(List<ByteSlice> keys, RowLock mode) {
         BitSet present = new BitSet();
         if (keys.size() == 1
-                && snapshots.showsNewestRow(keys.getFirst())
+                && view.showsNewestRow(keys.getFirst())
                 && locks.holds(keys.getFirst(), mode)) {
-            // See prefetchLocked.
+            // See chooseNewest.
             present.set(0);
             return present;
         }
         int position = 0;
-        for (List<ByteSlice> run : isPessimistic() ? locks.ascendingRuns(keys) : List.of(keys)) {
+        for (List<ByteSlice> run :
+                parts.isPessimistic() ? locks.ascendingRuns(keys) : List.of(keys)) {
             for (LockedRow row : lock(run, mode, WaitPolicy.WAIT, true)) {
                 present.set(position++, row.value() != null);
             }
@@ -122,12 +135,12 @@ final class RowLocking {
         SortedSet<ByteSlice> fresh = new TreeSet<>();
         SortedSet<ByteSlice> fromSnapshot = new TreeSet<>();
         for (ByteSlice key : keys) {
-            if (!isPessimistic()) {
-                locks.note(key, mode, snapshots.timestamp());
+            if (!parts.isPessimistic()) {
+                locks.note(key, mode, view.timestamp());
             }
-            if (isPessimistic() && needsRequest(key, mode)) {
+            if (parts.isPessimistic() && needsRequest(key, mode)) {
                 fresh.add(key);
-            } else if (!buffer.shows(key)) {
+            } else if (!visible.shows(key)) {
                 fromSnapshot.add(key);
             }
         }
@@ -135,11 +148,11 @@ final class RowLocking {
                 fresh.isEmpty()
                         ? Map.of()
                         : locks.takeRows(
-                                fresh, new HeldLock(mode, snapshots.timestamp()), wait, inOrder);
+                                run, fresh, new HeldLock(mode, view.timestamp()), wait, inOrder);
         // A stale run goes on with the values of its snapshot.
         if (taken.size() < fresh.size()) {
             for (ByteSlice key : fresh) {
-                if (!taken.containsKey(key) && !buffer.shows(key)) {
+                if (!taken.containsKey(key) && !visible.shows(key)) {
                     fromSnapshot.add(key);
                 }
             }
@@ -150,23 +163,21 @@ final class RowLocking {
         Map<ByteSlice, ByteSlice> values =
                 fromSnapshot.isEmpty()
                         ? Map.of()
-                        : snapshots
-                                .unvalidatedReader()
-                                .getAll(new ArrayList<>(fromSnapshot), budget);
-        if (taken.size() < fresh.size() && locks.runs().isRerun()) {
+                        : view.unvalidatedReader().getAll(new ArrayList<>(fromSnapshot), budget);
+        if (taken.size() < fresh.size() && run.isRerun()) {
             // Inserts could make every run of an upsert stale, unless it holds the keys that it
             // found free.
             fresh.removeIf(key -> values.get(key) != null || locks.holds(key, mode));
-            locks.takeKeys(fresh, new HeldLock(mode, snapshots.timestamp()), wait, null);
+            locks.takeKeys(run, fresh, new HeldLock(mode, view.timestamp()), wait, null);
         }
         List<LockedRow> rows = new ArrayList<>(keys.size());
         for (ByteSlice key : keys) {
             LockedRow row = taken.getOrDefault(key, new LockedRow(false, values.get(key)));
             if (row.value() == null) {
                 // KEY SHARE does not keep an absent row from being inserted.
-                reads.countAsRead(key);
+                parts.validation().countAsRead(key);
             }
-            Write own = buffer.get(key);
+            Write own = visible.get(key);
             rows.add(
                     own != null && !row.skipped()
                             ? new LockedRow(false, budget.keep(own.value()))
@@ -177,7 +188,7 @@ final class RowLocking {
 
     /// KEY SHARE asks only whether the row exists, which the transaction's own write answers.
     private boolean needsRequest(ByteSlice key, RowLock mode) {
-        return mode == RowLock.KEY_SHARE && buffer.shows(key)
+        return mode == RowLock.KEY_SHARE && visible.shows(key)
                 ? !locks.holds(key, mode)
                 : !covers(key, mode);
     }
@@ -185,7 +196,7 @@ final class RowLocking {
     /// Checks inserted keys for duplicates. Such a key counts as checked once it is locked, and a function or trigger may
     /// lock it before the inserting statement does.
     private void takeInserted(List<ByteSlice> keys, RowLock mode) {
-        if (!isPessimistic() || !mode.covers(RowLock.NO_KEY_UPDATE)) {
+        if (!parts.isPessimistic() || !mode.covers(RowLock.NO_KEY_UPDATE)) {
             return;
         }
         SortedSet<ByteSlice> unchecked = new TreeSet<>();
@@ -201,22 +212,23 @@ final class RowLocking {
     private void takeAbsent(Collection<ByteSlice> keys, RowLock mode) {
         if (!keys.isEmpty()) {
             locks.takeKeys(
+                    run,
                     keys,
-                    new HeldLock(mode, snapshots.timestamp()),
+                    new HeldLock(mode, view.timestamp()),
                     WaitPolicy.WAIT,
-                    key -> reads.duplicateOf(key, options.autocommit()));
+                    key -> parts.validation().duplicateOf(key, parts.options().autocommit()));
         }
     }
 
     private @Nullable ByteSlice lockedValue(ByteSlice key) {
-        Write own = buffer.get(key);
-        return own != null ? own.value() : snapshots.unvalidatedReader().get(key);
+        Write own = visible.get(key);
+        return own != null ? own.value() : view.unvalidatedReader().get(key);
     }
 
     @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode) {
         lifetime.checkWritable();
-        if (!isPessimistic()) {
-            Timestamp snapshot = snapshots.timestamp();
+        if (!parts.isPessimistic()) {
+            Timestamp snapshot = view.timestamp();
             ByteSlice value = reads.get(key);
             if (value != null) {
                 locks.note(key, mode, snapshot);
@@ -230,100 +242,75 @@ final class RowLocking {
                         ? seen
                         : lock(List.of(key), mode, WaitPolicy.WAIT).getFirst().value();
             }
-            if (buffer.get(key) == null && locks.held(key) != null) {
+            if (visible.get(key) == null && locks.held(key) != null) {
                 // A client retries after a lost lock, but not if its locked row seems to be
                 // missing.
                 locks.verify(List.of(key));
             }
             return null;
         }
-        ByteSlice cached = lockedValues.take(key, locks.held(key), mode);
+        ByteSlice cached = parts.lockedValues().take(key, locks.held(key), mode);
         return cached != null ? cached : takeNewest(key, mode);
     }
 
-    /// See [io.quorate.txn.internal.InternalTransaction#prefetchLocked].
-    boolean prefetchLocked(ByteSlice key, RowLock mode) {
+    /// See [io.quorate.txn.internal.TxnStatement#chooseNewest].
+    boolean chooseNewest(ByteSlice key, RowLock mode) {
         lifetime.checkWritable();
-        if (!isPessimistic() || !locksInOneStep(key)) {
+        if (!parts.isPessimistic() || !locksInOneStep(key)) {
             return false;
         }
         ByteSlice value = takeNewest(key, mode);
         HeldLock held = locks.held(key);
         if (value != null && held != null) {
-            lockedValues.put(key, held, value);
+            parts.lockedValues().put(key, held, value);
         }
-        snapshots.showNewest(key, value);
+        view.showNewest(key, value);
         return true;
     }
 
     private boolean locksInOneStep(ByteSlice key) {
-        return options.isolation() == Isolation.READ_COMMITTED
-                && buffer.get(key) == null
-                && (locks.held(key) == null || snapshots.timestampIfChosen() == null)
-                && services.env().allows(Shortcut.LOCK_NEWEST);
+        return parts.options().isolation() == Isolation.READ_COMMITTED
+                && visible.get(key) == null
+                && (locks.held(key) == null || view.timestampIfChosen() == null)
+                && parts.services().env().allows(Shortcut.LOCK_NEWEST);
     }
 
     private @Nullable ByteSlice takeNewest(ByteSlice key, RowLock mode) {
         HeldLock before = locks.held(key);
         // The lock is raised to the version that it finds. No commit appears below it afterwards,
         // so it must not be older than the statement's table locks.
-        Timestamp read = snapshots.timestampIfChosen();
+        Timestamp read = view.timestampIfChosen();
         Timestamp least =
-                read == null ? Timestamp.max(lifetime.start(), services.oracle().lastSeen()) : read;
+                read == null
+                        ? Timestamp.max(lifetime.start(), parts.services().oracle().lastSeen())
+                        : read;
         ByteSlice value = locks.takeNewest(key, new HeldLock(mode, least));
-        snapshots.countKeyRead();
+        parts.snapshots().countKeyRead();
         if (value == null) {
             // The reply does not tell when the row was deleted.
-            snapshots.markAheadOfOracle();
+            parts.snapshots().markAheadOfOracle();
             if (before != null) {
                 locks.verify(List.of(key));
             }
         }
         HeldLock held = locks.held(key);
         if (held != null && held.since().isAfter(least)) {
-            snapshots.markAheadOfOracle();
-            if (locks.runs().isRunning() && snapshots.isUsed()) {
+            parts.snapshots().markAheadOfOracle();
+            if (run.isRunning() && view.isUsed()) {
                 // The run has read other rows at its snapshot. The next one has the lock.
                 throw Conflicts.newerRow(true);
             }
-            snapshots.renew();
+            view.renew();
         }
         return value;
     }
 
-    /// For an optimistic transaction without writes: fails if a row has changed in a way that its noted lock would have prevented.
-    /// The locks of other transactions are no conflict, since this one can be ordered before them.
-    void verifyNoted() {
-        Map<HeldLock, List<ByteSlice>> noted = locks.notedByLock();
-        if (noted.isEmpty()) {
-            return;
-        }
-        Timestamp now = services.oracle().next();
-        noted.forEach((lock, keys) -> {
-            if (lock.mode() == RowLock.KEY_SHARE
-                    ? !presentAt(now, keys).containsAll(presentAt(lock.since(), keys))
-                    : mayHaveChanged(keys, lock.since(), now)) {
-                throw Conflicts.newerRow(false);
-            }
-        });
-    }
-
-    private Set<ByteSlice> presentAt(Timestamp snapshot, List<ByteSlice> keys) {
-        return snapshots.unvalidatedReader(snapshot).getAll(keys, ValueBudget.ofLocks()).keySet();
-    }
-
-    private boolean mayHaveChanged(List<ByteSlice> keys, Timestamp from, Timestamp to) {
-        List<KeyRange> spans =
-                keys.stream().map(key -> new KeyRange(key, key.successor())).toList();
-        return services.committer().validate(lifetime.start(), spans, from, to) != null;
-    }
-
     void changesKeyOf(ByteSlice key) {
         lifetime.checkWritable();
-        if (isPessimistic()) {
+        if (parts.isPessimistic()) {
             defer(key, RowLock.UPDATE);
         } else {
-            locks.note(key, RowLock.UPDATE, snapshots.timestamp());
+            locks.note(key, RowLock.UPDATE, view.timestamp());
         }
     }
 
@@ -348,11 +335,11 @@ final class RowLocking {
     private void takeInOrder(List<ByteSlice> keys) {
         if (keys.size() == 1) {
             ByteSlice key = keys.getFirst();
-            if (deferred.get(key) == RowLock.UPDATE && locks.isTakenByRun(key)) {
+            if (deferred.get(key) == RowLock.UPDATE && locks.isTakenByRun(run, key)) {
                 if (locks.withoutWaiting(() -> takeAtOnce(keys))) {
                     return;
                 }
-                locks.retakeForUpdate(key);
+                locks.retakeForUpdate(run, key);
             }
             takeAtOnce(keys);
         } else if (!locks.withoutWaiting(() -> takeAtOnce(keys))) {
@@ -375,7 +362,7 @@ final class RowLocking {
             takeAbsent(absent, mode);
             if (!others.isEmpty()) {
                 locks.takeKeys(
-                        others, new HeldLock(mode, snapshots.timestamp()), WaitPolicy.WAIT, null);
+                        run, others, new HeldLock(mode, view.timestamp()), WaitPolicy.WAIT, null);
             }
         }
     }
@@ -383,15 +370,5 @@ final class RowLocking {
     /// The writes that needed the deferred locks are rolled back.
     void discardDeferred() {
         deferred.clear();
-    }
-
-    /// Puts the deferred locks aside; the result brings them back.
-    Runnable suspend() {
-        if (deferred.isEmpty()) {
-            return this::discardDeferred;
-        }
-        Map<ByteSlice, RowLock> suspended = deferred;
-        deferred = new LinkedHashMap<>();
-        return () -> deferred = suspended;
     }
 }
