@@ -17,7 +17,6 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -62,10 +61,6 @@ public final class BackupJob {
 
     /// Whether it may have a checkpoint. Another node may then finish it at any time, so its files must stay.
     private boolean isShared;
-
-    public BackupJob(JobContext context, Path directory, long random) {
-        this(context, BackupLocation.of(directory), random);
-    }
 
     /// @param random becomes the backup's id, which is never 0
     public BackupJob(JobContext context, BackupLocation location, long random) {

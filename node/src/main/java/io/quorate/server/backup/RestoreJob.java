@@ -14,7 +14,6 @@ import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClusterClock;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,10 +33,6 @@ public final class RestoreJob {
     private final JobContext context;
     private final BackupDirectory directory;
     private final BackupLocation location;
-
-    public RestoreJob(JobContext context, Path directory) {
-        this(context, BackupLocation.of(directory));
-    }
 
     public RestoreJob(JobContext context, BackupLocation location) {
         this.context = context;

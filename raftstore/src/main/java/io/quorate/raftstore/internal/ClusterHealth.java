@@ -86,13 +86,6 @@ public record ClusterHealth(SortedMap<NodeId, Member> members) {
         return members.values().stream().flatMap(each -> each.links().values().stream()).toList();
     }
 
-    /// The links that are down although both of their nodes are up.
-    public List<Link> brokenLinks() {
-        return links().stream()
-                .filter(link -> !link.isUp() && isUp(link.from()) && isUp(link.to()))
-                .toList();
-    }
-
     /// Whether both are up, and neither direction is known to be down.
     public boolean areConnected(NodeId one, NodeId other) {
         Link there = link(one, other);

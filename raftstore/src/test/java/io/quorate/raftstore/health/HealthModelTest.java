@@ -153,7 +153,8 @@ class HealthModelTest {
     }
 
     private static List<String> broken(ClusterHealth health) {
-        return health.brokenLinks().stream()
+        return health.links().stream()
+                .filter(link -> !link.isUp() && health.isUp(link.from()) && health.isUp(link.to()))
                 .map(link -> link.from().value() + ">" + link.to().value())
                 .toList();
     }

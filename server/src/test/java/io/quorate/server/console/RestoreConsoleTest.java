@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.server.backup.BackupJob;
+import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.JdbcGateways;
 import io.quorate.server.backup.JobContext;
 import io.quorate.server.backup.RestoreJob;
@@ -35,7 +36,8 @@ final class RestoreConsoleTest {
                 Connection sql = source.connect(0, "quorate", "")) {
             ServedCluster.run(
                     sql, "CREATE TABLE t AS SELECT 7", "ALTER ROLE quorate PASSWORD 'secret'");
-            new BackupJob(context(source, _ -> {}), backups, 1).run(false, Duration.ZERO);
+            new BackupJob(context(source, _ -> {}), BackupLocation.of(backups), 1)
+                    .run(false, Duration.ZERO);
         }
     }
 
@@ -48,7 +50,9 @@ final class RestoreConsoleTest {
                             cancelInConsole(target);
                         }
                     };
-            assertThatThrownBy(() -> new RestoreJob(context(target, output), backups).run(null))
+            assertThatThrownBy(() ->
+                            new RestoreJob(context(target, output), BackupLocation.of(backups))
+                                    .run(null))
                     .hasMessageContaining("due to user request");
             assertThatThrownBy(() -> target.connect(0, "quorate", ""))
                     .hasMessageContaining("a restore of this cluster is not finished");
@@ -59,7 +63,7 @@ final class RestoreConsoleTest {
     /// The restore changes the password of its own user.
     private static List<String> restoreAndListJobs(ServedCluster target)
             throws IOException, SQLException {
-        new RestoreJob(context(target, _ -> {}), backups).run(null);
+        new RestoreJob(context(target, _ -> {}), BackupLocation.of(backups)).run(null);
         try (Connection sql = target.connect(0, "quorate", "secret")) {
             assertThat(ServedCluster.run(sql, "TABLE t")).containsExactly("7");
             return ServedCluster.run(

@@ -79,11 +79,7 @@ public final class RegionRecovery {
         /// Everything is kept: a replica has no closed timestamp.
         LATEST_WITHOUT_CUT,
         /// Everything is kept: garbage collection has passed the cut in a replica.
-        LATEST_PAST_CUT;
-
-        public boolean isConsistent() {
-            return this == CUT || this == ONE_REGION;
-        }
+        LATEST_PAST_CUT
     }
 
     /// Reads all data of the stores once.

@@ -47,30 +47,6 @@ public record ViewDescriptor(
         triggers = List.copyOf(triggers);
     }
 
-    /// One without triggers.
-    public ViewDescriptor(
-            long oid,
-            String schema,
-            String name,
-            List<ViewColumn> columns,
-            StoredQuery query,
-            CheckOption checkOption,
-            boolean updatable,
-            boolean isSecurityBarrier,
-            boolean isSecurityInvoker) {
-        this(
-                oid,
-                schema,
-                name,
-                columns,
-                query,
-                checkOption,
-                updatable,
-                isSecurityBarrier,
-                isSecurityInvoker,
-                List.of());
-    }
-
     @Override
     public String kind() {
         return "view";

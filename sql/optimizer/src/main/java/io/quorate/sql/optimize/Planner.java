@@ -81,14 +81,9 @@ public final class Planner {
         return newStatement().plan(statement);
     }
 
-    /// Plans a statement for one run.
+    /// Plans a statement for one run, with only the partitions that the run needs.
     ///
     /// @param values of its parameters, as in rows; the run needs them, too
-    public PhysicalPlan plan(BoundStatement statement, @Nullable Object[] values) {
-        return plan(Parameters.rewrite(statement, Parameters.constants(values)));
-    }
-
-    /// As [#plan(BoundStatement, Object[])], with only the partitions that the run needs.
     public PhysicalPlan plan(
             BoundStatement statement, @Nullable Object[] values, SessionFormat format) {
         return planPruned(

@@ -65,10 +65,6 @@ record NumberPattern(
             this.text = text;
         }
 
-        boolean isPoint() {
-            return this == POINT || this == LOCAL_POINT;
-        }
-
         boolean isDigit() {
             return this == NINE || this == ZERO;
         }

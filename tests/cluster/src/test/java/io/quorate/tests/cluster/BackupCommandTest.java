@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.server.backup.BackupJob;
+import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.Gateways;
 import io.quorate.server.backup.JdbcGateways;
 import io.quorate.server.backup.JobContext;
@@ -124,12 +125,18 @@ ALTER ROLE quorate PASSWORD 'old'\
                                         nodes.kill(0);
                                     }
                                 });
-                new BackupJob(JobContext.standard(gateways, 2, _ -> {}), backups, 1)
+                new BackupJob(
+                                JobContext.standard(gateways, 2, _ -> {}),
+                                BackupLocation.of(backups),
+                                1)
                         .run(false, Duration.ofHours(1));
                 assertThat(calls.get()).isGreaterThan(8);
                 int before = transfers.get();
                 Await.until("the bank goes on", () -> transfers.get() > before + 10);
-                new BackupJob(JobContext.standard(gateways, 2, _ -> {}), backups, 3)
+                new BackupJob(
+                                JobContext.standard(gateways, 2, _ -> {}),
+                                BackupLocation.of(backups),
+                                3)
                         .run(true, Duration.ZERO);
             } finally {
                 isOver.set(true);

@@ -57,8 +57,4 @@ public record BoundRel(Rel rel, List<OutputColumn> columns) {
         }
         return references;
     }
-
-    List<SqlType> types() {
-        return columns.stream().map(OutputColumn::type).toList();
-    }
 }

@@ -1,6 +1,5 @@
 package io.quorate.sql.bind.scope;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
@@ -72,13 +71,6 @@ public record Scope(
                     WholeRow.RECORD,
                     SqlType.RECORD,
                     null);
-        }
-
-        /// The oid of the table, partition or view that was named, for an item whose rows have keys.
-        public long relation() {
-            return columns.isEmpty()
-                    ? Check.present(table, "it has keys").oid()
-                    : columns.getFirst().tableOid();
         }
 
         public Table withHidden(List<Column> newHidden) {

@@ -207,7 +207,8 @@ final class DescriptorCodecTest {
                         ViewDescriptor.CheckOption.LOCAL,
                         true,
                         true,
-                        false);
+                        false,
+                        List.of());
         CommentTarget target = new CommentTarget(CommentTarget.RELATION, 20_004, 1);
         assertThat(DescriptorCodec.readView(DescriptorCodec.write(view))).isEqualTo(view);
         assertThat(DescriptorCodec.readComment(DescriptorCodec.write(target, "what it is")))

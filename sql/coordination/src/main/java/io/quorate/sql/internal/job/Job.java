@@ -43,10 +43,6 @@ public final class Job {
         return id;
     }
 
-    public JobSpec spec() {
-        return spec;
-    }
-
     public TaskQueue tasks() {
         return tasks;
     }

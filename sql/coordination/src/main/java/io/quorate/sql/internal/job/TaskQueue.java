@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,12 +64,6 @@ public final class TaskQueue {
         void done(NodeId node, O output);
     }
 
-    /// Takes the output of a task over a key range.
-    public interface RangeCallback<O> {
-        /// Returns the first key that the task has not handled, from which another one continues; null if none is left.
-        @Nullable ByteSlice done(NodeId node, KeyRange range, O output);
-    }
-
     /// @param place gives the preferred node; asked again for each attempt
     private record Pending(
             String type,
@@ -109,67 +102,15 @@ public final class TaskQueue {
     /// @param input asked when an attempt starts
     public <I, O> void submit(
             TaskType<I, O> type, Supplier<NodeId> place, Supplier<I> input, Callback<O> callback) {
-        enqueue(pending(type, place, input, callback), false);
-    }
-
-    private static <I, O> Pending pending(
-            TaskType<I, O> type, Supplier<NodeId> place, Supplier<I> input, Callback<O> callback) {
-        return new Pending(
-                type.name(),
-                place,
-                () -> Codecs.encode(type.inputs(), input.get()),
-                (node, output) -> callback.done(node, Codecs.decode(type.outputs(), output)),
-                0);
-    }
-
-    /// Adds a task for each region of a range, on that region's leader. Regions may split and move before it runs.
-    public <I, O> void submitRange(
-            TaskType<I, O> type,
-            KeyRange range,
-            Function<KeyRange, I> input,
-            RangeCallback<O> callback) {
-        enqueueRange(type, range, input, callback, false);
-    }
-
-    /// The rest of a started region goes first, so that few regions are unfinished at a time.
-    private <I, O> void enqueueRange(
-            TaskType<I, O> type,
-            KeyRange range,
-            Function<KeyRange, I> input,
-            RangeCallback<O> callback,
-            boolean isFirst) {
-        if (range.isEmpty()) {
-            return;
-        }
-        ByteSlice start = range.start();
-        List<KeyRange> parts = new ArrayList<>();
-        for (RegionLocation location : regions.askLeadersOf(range)) {
-            ByteSlice boundary = location.region().range().start();
-            if (boundary.compareTo(start) > 0 && range.contains(boundary)) {
-                parts.add(new KeyRange(start, boundary));
-                start = boundary;
-            }
-        }
-        parts.add(new KeyRange(start, range.end()));
-        for (KeyRange part : parts) {
-            Pending task =
-                    pending(
-                            type,
-                            () -> leaderOf(part),
-                            () -> input.apply(part),
-                            (node, output) -> {
-                                ByteSlice next = callback.done(node, part, output);
-                                if (next != null) {
-                                    enqueueRange(
-                                            type,
-                                            new KeyRange(next, part.end()),
-                                            input,
-                                            callback,
-                                            true);
-                                }
-                            });
-            enqueue(task, isFirst);
-        }
+        Pending task =
+                new Pending(
+                        type.name(),
+                        place,
+                        () -> Codecs.encode(type.inputs(), input.get()),
+                        (node, output) ->
+                                callback.done(node, Codecs.decode(type.outputs(), output)),
+                        0);
+        enqueue(task, false);
     }
 
     /// The leader of a range's first region as far as known, or else one of its replicas that is not lost.

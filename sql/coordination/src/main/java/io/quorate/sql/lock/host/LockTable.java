@@ -60,11 +60,7 @@ final class LockTable {
     /// A moment by the oracle and by the host's clock.
     ///
     /// @param slackNanos how much longer a live node may be silent, since its report can wait for a slow write
-    record Now(Timestamp time, long nanos, long slackNanos) {
-        Now(Timestamp time, long nanos) {
-            this(time, nanos, 0);
-        }
-    }
+    record Now(Timestamp time, long nanos, long slackNanos) {}
 
     /// @param inherited the leases of earlier terms; none was renewed after `now`
     LockTable(LockSpace space, long term, List<Lease> inherited, Now now) {

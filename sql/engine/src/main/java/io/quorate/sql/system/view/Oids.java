@@ -16,8 +16,6 @@ public final class Oids {
     /// Lower oids are those of built-in objects.
     public static final long FIRST_ASSIGNED = 16_384;
 
-    public static final long PG_CLASS = 1259;
-    public static final long PG_CONSTRAINT = 2606;
     public static final long PG_ATTRDEF = Reference.DEFAULT;
     public static final long PG_REWRITE = Reference.RULE;
 

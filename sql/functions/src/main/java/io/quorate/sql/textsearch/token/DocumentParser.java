@@ -79,11 +79,6 @@ public final class DocumentParser {
         return source.text().substring(start, end);
     }
 
-    /// In UTF-16 units.
-    public int length() {
-        return end - start;
-    }
-
     private boolean token(int c) {
         return switch (c) {
             case '+', '-' -> signedNumber();

@@ -222,7 +222,10 @@ final class RecoveryRun implements AutoCloseable {
         Cluster.Node node = cluster.node(NEW);
         Timestamp first = world.call(node.env(), () -> node.tso().oracle().next());
         assertThat(first).isGreaterThan(haveClocksJumped ? told.complete() : newestDrawn);
-        if (!told.mode().isConsistent() || told.hasGaps()) {
+        boolean isConsistent =
+                told.mode() == RegionRecovery.Mode.CUT
+                        || told.mode() == RegionRecovery.Mode.ONE_REGION;
+        if (!isConsistent || told.hasGaps()) {
             assertThat(told.plan())
                     .anyMatch(line -> line.matches("LOST: no replica.*|.*may be kept in part.*"));
             return;

@@ -3,17 +3,11 @@ package io.quorate.tests.sim.jobs;
 import static io.quorate.tests.sim.jobs.JobCluster.sleeping;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.region.api.KeyRange;
 import io.quorate.sim.LinkQuality;
-import io.quorate.tests.sim.schema.Scenario.Connection;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -81,49 +75,5 @@ final class TaskQueueTest {
                                 .query("SELECT status, error FROM quorate_internal.jobs"))
                 .isEqualTo("failed|twice");
         assertThat(cluster.scenario.metric(1, "quorate_sql_job_failures_total")).isOne();
-    }
-
-    @Test
-    void theRestOfARangeFollowsSplitsToTheNewLeaders() {
-        Connection client = cluster.scenario.connect(2);
-        client.run("CREATE TABLE t (id int PRIMARY KEY)");
-        KeyRange all = new KeyRange(ByteSlice.utf8("s"), ByteSlice.utf8("u"));
-        List<KeyRange> done = new ArrayList<>();
-        Promise<String> result =
-                cluster.start(
-                        1,
-                        JobCluster.SPEC,
-                        job -> {
-                            job.tasks()
-                                    .submitRange(
-                                            JobCluster.SLEEP,
-                                            all,
-                                            _ -> 10,
-                                            (_, range, _) -> {
-                                                ByteSlice next =
-                                                        range.equals(all)
-                                                                ? ByteSlice.utf8("t")
-                                                                : null;
-                                                done.add(
-                                                        next == null
-                                                                ? range
-                                                                : new KeyRange(
-                                                                        range.start(), next));
-                                                return next;
-                                            });
-                            job.tasks().awaitAll();
-                            return "done";
-                        });
-        cluster.await(() -> !cluster.running.isEmpty());
-        client.run("ALTER TABLE t SPLIT AT (10), (20), (30); ALTER TABLE t SCATTER");
-        assertThat(cluster.finish(result)).isEqualTo("done");
-        done.sort(Comparator.comparing(KeyRange::start));
-        ByteSlice reached = all.start();
-        for (KeyRange range : done) {
-            assertThat(range.start()).isEqualTo(reached);
-            reached = range.end();
-        }
-        assertThat(reached).isEqualTo(all.end());
-        assertThat(cluster.started).contains(1, 2, 3);
     }
 }
