@@ -58,7 +58,6 @@ import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.raftstore.wire.Removed;
 import io.quorate.raftstore.wire.SnapshotOrder;
 import io.quorate.raftstore.wire.SnapshotReply;
-import io.quorate.raftstore.wire.SnapshotRequest;
 import io.quorate.raftstore.wire.TransferStep;
 import java.io.Closeable;
 import java.io.IOException;
@@ -174,7 +173,6 @@ public final class RaftStore implements Closeable {
     }
 
     private void serve() {
-        env.network().serve(SnapshotRequest.SERVICE, (_, request) -> receiver.handle(request));
         env.network().serve(TransferStep.SERVICE, (_, step) -> receiver.handle(step));
         env.network().serve(SnapshotOrder.SERVICE, (_, order) -> snapshots.handle(order));
         env.network().listen(RaftBatch.TOPIC, (_, batch) -> receive(batch));

@@ -3,7 +3,6 @@ package io.quorate.raftstore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
@@ -37,10 +36,6 @@ final class ObservedStores implements AutoCloseable {
     record Sent(GroupId group, Message message, Priority priority) {}
 
     ObservedStores(RaftStoreConfig config, int nodes, List<GroupId> groups) {
-        this(config, nodes, groups, VersionRange.SUPPORTED.newest());
-    }
-
-    ObservedStores(RaftStoreConfig config, int nodes, List<GroupId> groups, int clusterVersion) {
         world.network().quality(new LinkQuality(200_000, 200_000, 0, 0, 0, 0));
         List<NodeId> voters = IntStream.rangeClosed(1, nodes).mapToObj(NodeId::new).toList();
         for (NodeId node : voters) {
@@ -51,7 +46,7 @@ final class ObservedStores implements AutoCloseable {
                                         new ClusterEnv(
                                                 env,
                                                 new Tap(env.network(), sent),
-                                                () -> clusterVersion),
+                                                env::clusterVersion),
                                         config.withSegments(4 << 20, 256 << 10));
                         stores.put(node.value(), store);
                         groups.forEach(

@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Who sends how much to node 3, which returns after the log has gone on without it.
 class SnapshotTransferTest {
@@ -44,16 +43,6 @@ class SnapshotTransferTest {
             assertThat(sentBytes(stores, 2))
                     .isEqualTo(sentBytes(stores, 1))
                     .isBetween(1L, (long) GROUP_BYTES);
-        }
-    }
-
-    @Test
-    void beforeVersion4TheLeaderSendsEachByteOnceHoweverLongItTakes() {
-        try (ObservedStores stores = new ObservedStores(CONFIG, 3, GROUPS, 3)) {
-            fallBehind(stores);
-            stores.awaitCatchUp(3, GROUPS);
-            assertThat(sentBytes(stores, 2)).isZero();
-            assertThat(sentBytes(stores, 1) / PIECE_BYTES).isEqualTo(10L * GROUPS.size());
         }
     }
 
@@ -93,11 +82,10 @@ class SnapshotTransferTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void aMemberThatIsAddedAgainDuringItsTransferCatchesUp(int clusterVersion) {
+    @Test
+    void aMemberThatIsAddedAgainDuringItsTransferCatchesUp() {
         List<GroupId> one = GROUPS.subList(0, 1);
-        try (ObservedStores stores = new ObservedStores(CONFIG, 3, one, clusterVersion)) {
+        try (ObservedStores stores = new ObservedStores(CONFIG, 3, one)) {
             beginTransfer(stores, one);
             change(stores, MemberChange.remove(new NodeId(3)));
             change(stores, MemberChange.addLearner(new NodeId(3)));
@@ -108,13 +96,16 @@ class SnapshotTransferTest {
     @Test
     void theTransferToARemovedMemberEnds() {
         List<GroupId> one = GROUPS.subList(0, 1);
-        try (ObservedStores stores = new ObservedStores(CONFIG, 3, one, 3)) {
+        try (ObservedStores stores = new ObservedStores(CONFIG, 3, one)) {
+            stores.store(2).limitSnapshots(() -> PIECE_BYTES);
             stores.store(1).limitSnapshots(() -> PIECE_BYTES);
             stores.state(3, one.getFirst()).expectRemoval();
             beginTransfer(stores, one);
             change(stores, MemberChange.remove(new NodeId(3)));
-            stores.world.runFor(Duration.ofSeconds(15));
-            assertThat(sentBytes(stores, 1)).isLessThan(GROUP_BYTES / 2);
+            stores.world.runFor(Duration.ofSeconds(5));
+            long sent = sentBytes(stores, 1) + sentBytes(stores, 2);
+            stores.world.runFor(Duration.ofSeconds(10));
+            assertThat(sentBytes(stores, 1) + sentBytes(stores, 2)).isEqualTo(sent);
             assertThat(stores.machine(3).disk().list("snapshots")).isEmpty();
         }
     }

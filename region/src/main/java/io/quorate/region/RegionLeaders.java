@@ -6,7 +6,6 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.internal.Backoff;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionDescriptor;
@@ -46,8 +45,7 @@ record RegionLeaders(Env env, RegionClient client) {
 
     /// Asks the leader of a region that was just split off to [scatter][ReshapeRequest.Scatter] it.
     void scatter(ByteSlice start, int nodes) {
-        if (!ClusterFeature.SCATTERED_LOADS.isActive(env)
-                || client.regionOf(start).replicas().size() >= nodes) {
+        if (client.regionOf(start).replicas().size() >= nodes) {
             return;
         }
         Backoff backoff = RegionRouter.newBackoff(env, SPLIT_NANOS);

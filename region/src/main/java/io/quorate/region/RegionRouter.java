@@ -13,7 +13,6 @@ import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.admission.WriteAdmission;
 import io.quorate.region.admission.WriteCost;
 import io.quorate.region.api.KeyError;
@@ -151,7 +150,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
             members.add(member);
             RegionLocation route = tasks.size() == 1 ? null : cache.find(task.key());
             NodeId leader = route == null ? null : route.leader();
-            if (route == null || leader == null || !takesBatches(leader)) {
+            if (route == null || leader == null) {
                 work.add(member::runAlone);
                 continue;
             }
@@ -166,14 +165,6 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         }
         Parallel.all(callerEnv, name, width, work);
         return members.stream().map(Member::result).toList();
-    }
-
-    private boolean takesBatches(NodeId node) {
-        return isHere(node) || ClusterFeature.NODE_COMMITS.isActive(env);
-    }
-
-    private boolean isHere(NodeId node) {
-        return local != null && node.equals(env.node());
     }
 
     @Override
@@ -406,7 +397,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
 
         private CallResult<List<RegionReply>> send(List<RegionCall> calls, long timeoutNanos) {
             long tryNanos = Math.min(timeoutNanos, TRY_NANOS);
-            return local != null && isHere(target)
+            return local != null && target.equals(env.node())
                     ? new CallResult.Answered<>(local.executeAll(calls, tryNanos))
                     : env.network()
                             .call(

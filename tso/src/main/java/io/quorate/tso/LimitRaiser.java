@@ -6,7 +6,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Slack;
 import io.quorate.raftstore.api.ProposeResult;
-import io.quorate.tso.clock.PeerClocks;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.meta.MetaCommand;
 import io.quorate.tso.meta.MetaResult;
@@ -27,7 +26,6 @@ final class LimitRaiser {
 
     private final Env env;
     private final OracleReplica replica;
-    private final PeerClocks clocks;
 
     /// The term of the last entry if that was fast, and otherwise none.
     private volatile long fastTerm = LeaderTerm.NOT_LEADING;
@@ -42,10 +40,9 @@ final class LimitRaiser {
     /// Whether the log last said that the oracle's time is not the wall time.
     private boolean isSkewLogged;
 
-    LimitRaiser(Env env, OracleReplica replica, PeerClocks clocks) {
+    LimitRaiser(Env env, OracleReplica replica) {
         this.env = env;
         this.replica = replica;
-        this.clocks = clocks;
     }
 
     /// How much further ahead the limit has to be. A successor's time jumps to the limit, so slow stores that this group does not
@@ -76,10 +73,7 @@ final class LimitRaiser {
         inFlight++;
         proposedMillis = limitMillis;
         logSkew(sample);
-        MetaCommand command =
-                clocks.isActive()
-                        ? new MetaCommand.RaiseLimitAt(limitMillis, sample)
-                        : new MetaCommand.RaiseLimit(limitMillis);
+        MetaCommand command = new MetaCommand.RaiseLimitAt(limitMillis, sample);
         long beganNanos = env.clock().nanos();
         replica.group()
                 .propose(inTerm, Codecs.encode(MetaCommand.CODEC, command))

@@ -16,12 +16,9 @@ import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /// The cluster's metadata as one node sees it.
 final class MetaClient implements ClusterMeta, ClusterClock {
-
     private final Env env;
     private final NodeId node;
     private final NodeDirectory directory;
@@ -29,9 +26,6 @@ final class MetaClient implements ClusterMeta, ClusterClock {
     private final OracleChannel channel;
     private final LockAuthority lockAuthority;
     private final PeerClocks clocks;
-
-    /// The last version to which a transfer in two writes has begun.
-    private final AtomicLong transferredTo = new AtomicLong();
 
     MetaClient(
             Env env,
@@ -63,11 +57,7 @@ final class MetaClient implements ClusterMeta, ClusterClock {
     public SchemaLease renewSchemaLease(long version) {
         TsoReply reply = channel.ask(new TsoRequest.RenewSchemaLease(node, version));
         if (reply instanceof TsoReply.LeaseGranted(long granted, Timestamp until)) {
-            // A grant between the two writes of a transfer is released without being carried over.
-            long newer = transferredTo.get();
-            return newer > version
-                    ? renewSchemaLease(newer)
-                    : new SchemaLease.Granted(granted, until);
+            return new SchemaLease.Granted(granted, until);
         }
         if (reply instanceof TsoReply.LeaseRefused(long minimum)) {
             return new SchemaLease.Refused(minimum);
@@ -94,10 +84,6 @@ final class MetaClient implements ClusterMeta, ClusterClock {
 
     @Override
     public boolean transferSchemaLeases(long version) {
-        if (!ClusterFeature.META_LEADER_TRANSFER.isActive(env)) {
-            transferredTo.accumulateAndGet(version, Math::max);
-            return ClusterMeta.super.transferSchemaLeases(version);
-        }
         return transferSchemaLeases(List.of(node), version);
     }
 
@@ -131,10 +117,7 @@ final class MetaClient implements ClusterMeta, ClusterClock {
     }
 
     @Override
-    public @Nullable ClockHistory history() {
-        if (!clocks.isActive()) {
-            return null;
-        }
+    public ClockHistory history() {
         TsoReply reply = channel.ask(new TsoRequest.ReadClockHistory());
         if (reply instanceof TsoReply.History(ClockHistory history)) {
             return history;

@@ -63,7 +63,7 @@ final class OracleLeader {
         this.directory = directory;
         this.env = env;
         this.replica = replica;
-        this.limit = new LimitRaiser(env, replica, clocks);
+        this.limit = new LimitRaiser(env, replica);
         this.wallTime = new WallTimeWait(env, replica.term(), clocks);
         this.confirmations = new SharedRounds<>(env, CALLERS_MAX, _ -> confirmNow());
         this.timestampsCounter = env.metrics().counter("quorate_tso_timestamps_total");

@@ -33,8 +33,7 @@ final class WallTimeWait {
     /// Waits a moment. False if the caller is to ask again.
     boolean await() {
         long term = leader.term();
-        // Clocks are probed from the end of an upgrade on, which may fall in the middle of a term.
-        if (term == endedTerm || term == LeaderTerm.NOT_LEADING || !clocks.isActive()) {
+        if (term == endedTerm || term == LeaderTerm.NOT_LEADING) {
             return true;
         }
         Start now = new Start(term, env.clock().nanos());

@@ -8,7 +8,6 @@ import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
@@ -211,8 +210,7 @@ final class TransactionEnd {
 
     /// The primary's region is usually led where the oracle is, and then draws without a round trip.
     private boolean mayRegionDraw() {
-        return ClusterFeature.FRESH_COMMIT.isActive(services.env())
-                && !services.env().node().equals(services.oracleLeader().node())
+        return !services.env().node().equals(services.oracleLeader().node())
                 && OracleContact.isInTouch(services.oracle())
                 && services.env().allows(Shortcut.REGION_DRAWS);
     }

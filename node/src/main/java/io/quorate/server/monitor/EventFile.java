@@ -8,7 +8,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.WholeFile;
 import io.quorate.common.metrics.Event;
 import io.quorate.common.metrics.EventLog;
-import io.quorate.common.version.ClusterFeature;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,14 +16,12 @@ import org.slf4j.LoggerFactory;
 public final class EventFile {
     private static final Logger log = LoggerFactory.getLogger(EventFile.class);
 
-    private final Env env;
     private final EventLog events;
     private final WholeFile file;
     private long saved;
     private boolean isFailing;
 
     EventFile(Env env) {
-        this.env = env;
         events = env.metrics().events();
         file = new WholeFile(env.disk(), "events", "recent");
     }
@@ -47,7 +44,7 @@ public final class EventFile {
 
     void saveIfChanged() {
         long added = events.added();
-        if (added == saved || !ClusterFeature.EVENTS.isActive(env)) {
+        if (added == saved) {
             return;
         }
         try {

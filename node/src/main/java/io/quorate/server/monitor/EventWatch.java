@@ -5,7 +5,6 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.event.Events;
 import io.quorate.common.internal.Periodic;
 import io.quorate.common.internal.Periodic.Option;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
@@ -64,8 +63,6 @@ final class EventWatch {
         boolean records =
                 nodes.stream()
                         .filter(status -> status.liveness() == Liveness.LIVE)
-                        .filter(status ->
-                                ClusterFeature.EVENTS.isSupportedBy(status.node().versions()))
                         .noneMatch(status -> status.node().id().compareTo(env.node()) < 0);
         for (NodeStatus now : nodes) {
             NodeRecord node = now.node();

@@ -6,7 +6,6 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Priority;
-import io.quorate.common.version.ClusterFeature;
 
 /// One message between processes: four bytes of length, one of kind, then the fields.
 sealed interface Frame {
@@ -32,7 +31,7 @@ sealed interface Frame {
 
     record Call(long id, String service, ByteSlice request) implements Frame {}
 
-    /// @param roundTrips that the handler waited for; 0 towards a release before [ClusterFeature#ROUND_TRIP_COUNTS]
+    /// @param roundTrips that the handler waited for
     record Reply(long id, long roundTrips, ByteSlice reply) implements Frame {}
 
     /// The call got no answer, and will not.

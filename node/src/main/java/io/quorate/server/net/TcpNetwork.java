@@ -24,7 +24,6 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.scheduler.Scheduler;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.pgwire.EventLoops;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -352,7 +351,6 @@ public final class TcpNetwork implements Network, AutoCloseable {
         private final Map<Long, Cancellation> answering = new ConcurrentHashMap<>();
 
         private @Nullable NodeId from;
-        private boolean readsRoundTrips;
         private Priority priority = Priority.FOREGROUND;
 
         @Override
@@ -392,7 +390,6 @@ public final class TcpNetwork implements Network, AutoCloseable {
                                 .formatted(sender(hello), hello.target(), node));
             } else {
                 from = hello.node() == Frame.GUEST ? node : new NodeId(hello.node());
-                readsRoundTrips = ClusterFeature.ROUND_TRIP_COUNTS.isSupportedBy(hello.versions());
                 priority = hello.priority();
                 strangers.remove(channel);
             }
@@ -442,7 +439,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
                 ByteSlice reply = waited.call(() -> target.answer(sender, call.request()));
                 return isOversized(call.service(), reply)
                         ? new Frame.Failed(call.id(), OVERSIZED, true)
-                        : new Frame.Reply(call.id(), readsRoundTrips ? waited.count() : 0, reply);
+                        : new Frame.Reply(call.id(), waited.count(), reply);
             } catch (RuntimeException | StackOverflowError failure) {
                 if (!Cancellation.isCauseOf(failure)) {
                     log.error("handler failed service={}", call.service(), failure);

@@ -13,7 +13,6 @@ import io.quorate.common.env.usage.MemoryUse;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Components;
 import io.quorate.common.metrics.Latency;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.pgwire.ClientTls;
 import io.quorate.pgwire.CommitFaults;
 import io.quorate.pgwire.PgServer;
@@ -469,9 +468,7 @@ public final class QuorateNode implements AutoCloseable {
                 memory.residentBytes(),
                 memory.totalBytes(),
                 env.disk().freeBytes(),
-                server != null
-                        && ClusterFeature.HEALTH_REPORTS.isActive(env)
-                        && monitor.isCertificateExpired());
+                server != null && monitor.isCertificateExpired());
     }
 
     private void endClients() {

@@ -299,7 +299,7 @@ final class TcpNetworkTest {
     }
 
     @Test
-    void aReplyCarriesItsHandlersRoundTripsToPeersThatReadThem() throws IOException {
+    void aReplyCarriesItsHandlersRoundTrips() throws IOException {
         TcpNetwork called = open(CALLED, CLUSTER, Map.of());
         TcpNetwork caller = open(CALLER, CLUSTER, Map.of(CALLED, at(called)));
         called.serve(
@@ -312,8 +312,6 @@ final class TcpNetworkTest {
         RoundTrips waited = new RoundTrips();
         assertThat(waited.call(() -> call(caller))).isEqualTo(new CallResult.Answered<>(7L));
         assertThat(waited.count()).isEqualTo(3);
-        assertThat(answerTo(called, 2, 2))
-                .isEqualTo(new Frame.Reply(1, 0, ByteSlice.wrap(new byte[8])));
     }
 
     /// Sends the hello of another release and a call.

@@ -17,7 +17,7 @@ import java.util.function.IntSupplier;
 /// @param version supplies the active cluster version
 public record ClusterEnv(Env outer, Network network, IntSupplier version) implements Env {
     public static Env of(Env outer, Charter charter, IntSupplier version) {
-        return new ClusterEnv(outer, new ClusterNetwork(outer, charter.id(), version), version);
+        return new ClusterEnv(outer, new ClusterNetwork(outer, charter.id()), version);
     }
 
     @Override

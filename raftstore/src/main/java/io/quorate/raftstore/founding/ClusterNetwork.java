@@ -6,10 +6,8 @@ import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Slack;
-import io.quorate.common.version.ClusterFeature;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.IntSupplier;
 
 /// Services and topics under names that hold the number of the founding. A node of another one serves
 /// none of them and listens to none. Number 0 leaves the names as they are.
@@ -30,21 +28,19 @@ final class ClusterNetwork implements Network {
     private final Network outer;
     private final NodeId self;
     private final String suffix;
-    private final IntSupplier version;
     private final CircuitBreaker breaker;
     private final LongAdder calls;
     private final LongAdder messages;
     private final ConcurrentHashMap<String, Service<?, ?>> services = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, Topic<?>> topics = new ConcurrentHashMap<>();
 
-    ClusterNetwork(Env env, long founding, IntSupplier version) {
+    ClusterNetwork(Env env, long founding) {
         this.env = env;
         outer = env.network();
         self = env.node();
         suffix = founding == 0 ? "" : "@" + Long.toString(founding, Character.MAX_RADIX);
         calls = env.metrics().counter("quorate_network_calls_total");
         messages = env.metrics().counter("quorate_network_messages_total");
-        this.version = version;
         breaker = new CircuitBreaker(env.clock());
         serve(PING, (_, _) -> true);
     }
@@ -75,9 +71,7 @@ final class ClusterNetwork implements Network {
     }
 
     private boolean needsPing(NodeId to, Service<?, ?> service) {
-        return breaker.isOpen(to)
-                && !service.name().equals(HEARTBEAT)
-                && ClusterFeature.PING.isActiveAt(version.getAsInt());
+        return breaker.isOpen(to) && !service.name().equals(HEARTBEAT);
     }
 
     private <Q, R> CallResult<R> transmit(

@@ -5,7 +5,6 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.internal.ClusterHealth;
@@ -174,7 +173,7 @@ public final class HealthMonitor implements HealthModel {
         events.noteOwn(before, verdict, stallTimeout, this::view);
         Clocks listener = clocks;
         if (listener != null) {
-            boolean isFed = joined != null && ClusterFeature.HEALTH_REPORTS.isActive(env);
+            boolean isFed = joined != null;
             Priority.SYSTEM.start(env.tasks(), "clocks", () -> listener.round(isFed));
         }
     }

@@ -7,7 +7,6 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.PlacementConfig;
@@ -66,7 +65,6 @@ public final class Heartbeats {
         this.stats = stats;
         peers = new Peers(env.node(), config);
         timeoutNanos = Peer.MISSES_MAX * 1_000_000L * config.lookMillis();
-        env.network().serve(HeartbeatWire.GREETING, this::answerGreeting);
         env.network().serve(HeartbeatWire.HEARTBEAT, this::answer);
         env.network().serve(HeartbeatWire.LINK_TEST, (_, _) -> testLinks());
 
@@ -112,9 +110,7 @@ public final class Heartbeats {
     /// As [#view], after each member that this node reaches has tested its links.
     ClusterHealth probe() {
         Set<NodeId> asked = new TreeSet<>(Set.of(env.node()));
-        if (ClusterFeature.HEALTH_REPORTS.isActive(env)) {
-            asked.addAll(peers.reached());
-        }
+        asked.addAll(peers.reached());
         Map<NodeId, Report> tested =
                 Priority.SYSTEM.call(() ->
                         new Broadcast<>(
@@ -189,10 +185,7 @@ public final class Heartbeats {
                         env.tasks(),
                         "heartbeat",
                         () -> {
-                            Greeting answer =
-                                    ClusterFeature.HEALTH_REPORTS.isActive(env)
-                                            ? exchange(node, missing)
-                                            : greet(node);
+                            Greeting answer = exchange(node, missing);
                             outcome.complete(answer != null);
                             if (answer != null) {
                                 learnMap(answer);
@@ -223,18 +216,6 @@ public final class Heartbeats {
         }
         peers.answered(node, answer.greeting(), (nowNanos - sentNanos) / 1_000);
         return answer.greeting();
-    }
-
-    /// The exchange before cluster version 4.
-    private @Nullable Greeting greet(NodeId node) {
-        Greeting greeting = greeting(peers.revisionOf(node));
-        long sentNanos = env.clock().nanos();
-        if (!(env.network().call(node, HeartbeatWire.GREETING, greeting, timeoutNanos)
-                instanceof CallResult.Answered<Greeting>(Greeting answer))) {
-            return null;
-        }
-        peers.answered(node, answer, (env.clock().nanos() - sentNanos) / 1_000);
-        return answer;
     }
 
     private Answer answer(NodeId from, Heartbeat heartbeat) {

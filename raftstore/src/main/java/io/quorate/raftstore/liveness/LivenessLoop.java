@@ -5,7 +5,6 @@ import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Tasks;
-import io.quorate.common.version.ClusterFeature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -87,15 +86,13 @@ public final class LivenessLoop {
     }
 
     private final class Sender implements StoreLiveness.Listener {
-
         @Override
         public void send(long to, SupportMessage message) {
-            boolean hasLag = message.answer() && ClusterFeature.STORE_LAG.isActive(env);
             env.network()
                     .send(
                             nodeOf(to),
                             SupportMessage.TOPIC,
-                            hasLag ? message.withLag(pace.lagNanos()) : message);
+                            message.answer() ? message.withLag(pace.lagNanos()) : message);
         }
 
         @Override

@@ -6,14 +6,11 @@ import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.Membership;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Counts a store's groups incrementally, and notices changes that matter to the `Scheduler`. Owned by one thread.
 final class GroupCensus {
     private final Map<GroupId, Entry> entries = new HashMap<>();
-    private final SortedSet<GroupId> returnable = new TreeSet<>();
     private int replicas;
     private int leaders;
 
@@ -30,16 +27,12 @@ final class GroupCensus {
     ///
     /// @param group null if it is closed
     boolean update(GroupId id, @Nullable LocalGroup group) {
-        returnable.remove(id);
         if (group == null) {
             Entry last = entries.remove(id);
             count(last, -1);
             return last != null;
         }
         GroupStatus status = group.status();
-        if (status.leading() && status.returned() != null) {
-            returnable.add(id);
-        }
         Entry entry =
                 new Entry(
                         status.leading(),
@@ -60,11 +53,6 @@ final class GroupCensus {
 
     int leaders() {
         return leaders;
-    }
-
-    /// The groups that are led here in place of a lost leader which has [returned][GroupStatus#returned].
-    SortedSet<GroupId> returnable() {
-        return returnable;
     }
 
     private void count(@Nullable Entry entry, int sign) {

@@ -8,7 +8,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.WholeFile;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.placement.report.StoreReport;
@@ -123,7 +122,7 @@ final class Pins {
     /// Once a round, on one thread. Returns whether some pin still changes with its age.
     boolean maintain() {
         boolean ages = refresh();
-        ByteWriter content = ClusterFeature.STORED_LEADER_PINS.isActive(env) ? takeUnsaved() : null;
+        ByteWriter content = takeUnsaved();
         try {
             if (content != null) {
                 file.replace(content);

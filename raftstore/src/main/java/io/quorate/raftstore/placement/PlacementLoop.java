@@ -5,7 +5,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.internal.Periodic;
 import io.quorate.common.internal.Periodic.Option;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
@@ -48,14 +47,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A store's part in placement: it reports its groups and carries out operators. It also hands over leadership by
-/// itself: while its disk is full or it is worse off than others, before it stops, and,
-/// before cluster version 3, back to a lost leader that has returned.
+/// itself: while its disk is full or it is worse off than others, and before it stops.
 public final class PlacementLoop {
     private static final Logger log = LoggerFactory.getLogger(PlacementLoop.class);
     private static final long NANOS_PER_MILLI = 1_000_000L;
-
-    /// Per round: a group takes no writes while its leader changes.
-    private static final int HANDED_BACK_MAX = 16;
 
     /// A group with less than one in so many of a node's operations is moved whole, and need not be split.
     private static final int SPLIT_SHARE = 4;
@@ -238,10 +233,8 @@ public final class PlacementLoop {
     public boolean wouldSpread(GroupId id) {
         Greeting.Stats own = stats;
         Usage here = own.usage();
-        if (here == null) {
-            return !ClusterFeature.USAGE_PLACEMENT.isActive(env);
-        }
-        return here.isShort()
+        return here != null
+                && here.isShort()
                 && SPLIT_SHARE * meter.loadOf(id) >= own.load()
                 && !pins.own().contains(id)
                 && heartbeats.roster().hasCapacityBeside(here);
@@ -315,8 +308,6 @@ public final class PlacementLoop {
             heirs(roster, 0).forEach(LocalGroup::handOver);
         } else if (handicap != null) {
             evacuate(roster, handicap);
-        } else if (stats.usage() == null) {
-            handBack(roster);
         }
     }
 
@@ -386,7 +377,7 @@ public final class PlacementLoop {
                 freeBytes >= SPARE_BYTES_MIN,
                 false,
                 isReportChanged ? nowNanos : stats.reportStamp(),
-                ClusterFeature.USAGE_PLACEMENT.isActive(env) ? usage : null,
+                usage,
                 store.isReserveExhausted());
     }
 
@@ -402,23 +393,6 @@ public final class PlacementLoop {
             }
         }
         return heirs;
-    }
-
-    private void handBack(Roster roster) {
-        int handedBack = 0;
-        for (GroupId id : census.returnable()) {
-            LocalGroup group = store.group(id);
-            if (group == null) {
-                continue;
-            }
-            GroupStatus status = group.status();
-            NodeId returned = status.leading() ? status.returned() : null;
-            if (returned != null && handedBack < HANDED_BACK_MAX && roster.isBack(returned)) {
-                handedBack++;
-                log.info("leadership handed back group={} to={}", group.id(), returned);
-                group.handOver(returned);
-            }
-        }
     }
 
     private StoreReport report() {
@@ -456,10 +430,7 @@ public final class PlacementLoop {
         return new StoreReport(env.node(), led, followed, pins.report(), peers, sizesOf(ledGroups));
     }
 
-    private StoreReport.@Nullable Sizes sizesOf(List<LocalGroup> led) {
-        if (!ClusterFeature.SIZE_PLACEMENT.isActive(env)) {
-            return null;
-        }
+    private StoreReport.Sizes sizesOf(List<LocalGroup> led) {
         long diskBytes = env.disk().totalBytes();
         return new StoreReport.Sizes(
                 diskBytes == Long.MAX_VALUE ? 0 : diskBytes,

@@ -387,8 +387,7 @@ final class ReplicaSurvey {
     }
 
     private static boolean isAsked(NodeStatus member) {
-        return member.liveness() == NodeStatus.Liveness.LIVE
-                && ClusterFeature.REPLICA_HEALTH.isSupportedBy(member.node().versions());
+        return member.liveness() == NodeStatus.Liveness.LIVE;
     }
 
     /// Calls the members in parallel.

@@ -5,7 +5,6 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.raftstore.api.SnapshotSource;
@@ -149,14 +148,10 @@ public final class SnapshotDispatcher {
     /// The best first.
     private List<NodeId> senders(SnapshotOrder order, List<NodeId> voters) {
         List<NodeId> senders = new ArrayList<>();
-        if (ClusterFeature.SNAPSHOT_TRANSFERS.isActive(env)) {
-            voters.stream()
-                    .filter(node ->
-                            !node.equals(env.node())
-                                    && !node.equals(order.to())
-                                    && store.isUp(node))
-                    .forEach(senders::add);
-        }
+        voters.stream()
+                .filter(node ->
+                        !node.equals(env.node()) && !node.equals(order.to()) && store.isUp(node))
+                .forEach(senders::add);
         senders.add(env.node());
         String zone = store.zoneOf(order.to());
         Map<NodeId, Integer> orders = new TreeMap<>(ordered);

@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// A snapshot on its way in: a head that says what it is, then the chunks as they came, each with its
 /// checksum, then an end that says how many bytes there are. Described in
 /// `docs/internals/storage-format.md`.
-///
-/// Chunks are added at the end and synced one by one, so after a crash everything up to the first
-/// damaged chunk is there.
 final class SnapshotFile implements Closeable {
     /// `QSNP`.
     private static final int MAGIC = 0x51534e50;
@@ -71,16 +68,7 @@ final class SnapshotFile implements Closeable {
         return new SnapshotFile(file, head, out.length());
     }
 
-    /// Finds what there is of a file; null if not even its head is whole.
-    static @Nullable SnapshotFile find(DiskFile file) throws IOException {
-        SnapshotFile found = findHead(file);
-        if (found != null) {
-            found.skipWholeChunks();
-        }
-        return found;
-    }
-
-    /// As [#find], for reading only: it does not look for the end.
+    /// Opens a file for reading; null if not even its head is whole.
     static @Nullable SnapshotFile findHead(DiskFile file) throws IOException {
         ByteSlice body = frame(file, 0, HEAD_BYTES_MAX);
         if (body == null || checksum(body) != checksumAt(file, 0)) {
@@ -155,19 +143,6 @@ final class SnapshotFile implements Closeable {
     }
 
     record Piece(ByteSlice data, Place next) {}
-
-    private void skipWholeChunks() throws IOException {
-        Place at = first();
-        while (true) {
-            ByteSlice data = frame(file, at.position, Integer.MAX_VALUE - FRAME_HEAD_BYTES);
-            if (data == null || data.isEmpty() || !isWhole(at, data)) {
-                break;
-            }
-            at = at.after(data);
-        }
-        position = at.position;
-        offset = at.offset;
-    }
 
     private boolean isWhole(Place at, ByteSlice data) throws IOException {
         return SnapshotRequest.checksumOf(head.key(), at.offset, data)

@@ -88,16 +88,12 @@ public final class SnapshotFiles {
         }
     }
 
-    /// Opens what there is of a snapshot, or begins it. Parts of other snapshots of the group are of
+    /// Begins a snapshot anew. Parts of other snapshots of the group are of
     /// no use any more.
     SnapshotFile part(SnapshotFile.Head head) throws IOException {
         Key key = head.key();
         deleteParts(key.group(), key);
         DiskFile file = disk.open(path(key, PART));
-        @Nullable SnapshotFile found = SnapshotFile.find(file);
-        if (found != null && found.head().equals(head)) {
-            return found;
-        }
         SnapshotFile created = SnapshotFile.create(file, head);
         disk.syncDirectory(DIRECTORY);
         return created;

@@ -31,9 +31,6 @@ public final class SnapshotReceiver {
     /// For so long after an urgent offer found no room, other offers get none either.
     private static final long URGENT_NANOS = 1_000_000_000L;
 
-    /// The transfer of the requests from before cluster version 4.
-    private static final long UNNAMED = 0;
-
     /// A leader offers a refused snapshot again at once, and its size shows only as it arrives.
     private static final long NO_ROOM_PAUSE_NANOS = 10_000_000_000L;
 
@@ -104,13 +101,6 @@ public final class SnapshotReceiver {
         this.urgentUntilNanos = env.clock().nanos();
     }
 
-    public SnapshotReply handle(SnapshotRequest request) {
-        SnapshotReply reply = handle(new TransferStep(UNNAMED, true, request));
-        return reply instanceof SnapshotReply.Busy
-                ? new SnapshotReply.Refused("too many snapshots come in already")
-                : reply;
-    }
-
     public SnapshotReply handle(TransferStep step) {
         return switch (step.request()) {
             case SnapshotRequest.Offer offer -> offered(offer, step.transfer(), step.isUrgent());
@@ -160,10 +150,8 @@ public final class SnapshotReceiver {
             if (!key.group().equals(GroupId.ORACLE) && !admits(isUrgent)) {
                 return new SnapshotReply.Busy();
             }
-            if (transfer != UNNAMED || (current != null && current.transfer != UNNAMED)) {
-                // Another transfer's chunks would not fit to this one's.
-                files.deletePart(key);
-            }
+            // Another transfer's chunks would not fit to this one's.
+            files.deletePart(key);
             SnapshotFile file =
                     files.part(
                             new SnapshotFile.Head(
@@ -204,7 +192,7 @@ public final class SnapshotReceiver {
     }
 
     private SnapshotReply came(SnapshotRequest.Chunk sent, long transfer) {
-        SnapshotRequest.Chunk chunk = transfer == UNNAMED ? sent : decompressed(sent);
+        SnapshotRequest.Chunk chunk = decompressed(sent);
         return inTurn(
                 chunk.key(),
                 transfer,
@@ -300,9 +288,7 @@ public final class SnapshotReceiver {
         for (Reception each : List.copyOf(receptions.values())) {
             if (now - each.usedAtNanos > IDLE_NANOS_MAX) {
                 end(receptions.remove(each.key.group()));
-                if (each.transfer != UNNAMED) {
-                    files.deletePart(each.key);
-                }
+                files.deletePart(each.key);
             }
         }
     }

@@ -5,7 +5,6 @@ import io.quorate.common.codec.BlockCompression;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.raft.message.Message;
@@ -60,7 +59,6 @@ final class SnapshotSender {
         private final SnapshotOrder order;
         private final ChunkReader chunks;
         private final SnapshotRequest.Offer offer;
-        private final boolean usesSteps = ClusterFeature.SNAPSHOT_TRANSFERS.isActive(env);
         private final long id = env.random().nextLong() | 1;
 
         /// What the receiver last confirmed; negative until it accepts the offer.
@@ -136,19 +134,12 @@ final class SnapshotSender {
                             ? ANSWER_NANOS_MAX + chunk.data().length() * NANOS_PER_BYTE_MAX
                             : ANSWER_NANOS_MAX;
             CallResult<SnapshotReply> result =
-                    usesSteps
-                            ? env.network()
-                                    .call(
-                                            order.to(),
-                                            TransferStep.SERVICE,
-                                            new TransferStep(id, order.isUrgent(), request),
-                                            timeoutNanos)
-                            : env.network()
-                                    .call(
-                                            order.to(),
-                                            SnapshotRequest.SERVICE,
-                                            request,
-                                            timeoutNanos);
+                    env.network()
+                            .call(
+                                    order.to(),
+                                    TransferStep.SERVICE,
+                                    new TransferStep(id, order.isUrgent(), request),
+                                    timeoutNanos);
             return result instanceof CallResult.Answered<SnapshotReply>(SnapshotReply reply)
                     ? reply
                     : null;
@@ -162,8 +153,7 @@ final class SnapshotSender {
             }
             bucket.take(data.length());
             SnapshotRequest.Chunk plain = SnapshotRequest.Chunk.of(offer.key(), offset, data);
-            SnapshotRequest.Chunk chunk =
-                    usesSteps ? plain.withData(BlockCompression.compress(data)) : plain;
+            SnapshotRequest.Chunk chunk = plain.withData(BlockCompression.compress(data));
             sentBytes.add(chunk.data().length());
             return chunk;
         }

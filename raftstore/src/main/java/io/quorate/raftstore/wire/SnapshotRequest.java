@@ -6,7 +6,6 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.codec.OwnCodec;
 import io.quorate.common.codec.Tag;
-import io.quorate.common.env.Network;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.raft.message.Message;
 import java.nio.ByteBuffer;
@@ -14,12 +13,6 @@ import java.util.zip.CRC32C;
 
 /// What the sender of a snapshot asks of its receiver.
 public sealed interface SnapshotRequest {
-    Network.Service<SnapshotRequest, SnapshotReply> SERVICE =
-            new Network.Service<>(
-                    "raft-snapshot",
-                    Codecs.versioned(1, SnapshotRequest.class),
-                    Codecs.versioned(1, SnapshotReply.class));
-
     /// Which snapshot: a group's state as of one entry.
     Key key();
 

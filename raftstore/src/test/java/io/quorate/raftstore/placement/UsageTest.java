@@ -10,8 +10,6 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.usage.ResourceUse;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.Membership;
-import io.quorate.raftstore.health.HeartbeatWire;
-import io.quorate.raftstore.placement.report.Greeting;
 import io.quorate.raftstore.placement.report.Usage;
 import io.quorate.raftstore.placement.report.UsageMeter;
 import io.quorate.raftstore.placement.scheduler.Operator;
@@ -82,21 +80,14 @@ class UsageTest {
     }
 
     @Test
-    void messagesWithoutUsageOrReasonAreThoseOfReleaseF66b74d9() {
-        Greeting.Stats stats = new Greeting.Stats(5, 2, 7, true, true, true, false, 9, null, false);
-        assertThat(copy(HeartbeatWire.GREETING.requests(), new Greeting(stats, 4, null)))
-                .isEqualTo("030502070101010000000000000000090400");
+    void messagesWithoutAReasonAreThoseOfReleaseF66b74d9() {
         assertThat(copy(PlacementWire.OPERATORS.requests(), transfer(Operator.Reason.UNSTATED)))
                 .startsWith("0301")
                 .endsWith("0203");
     }
 
     @Test
-    void usageAndReasonsSurviveTheWire() {
-        Usage full = new Usage(-3, 64, 1, 2, 3, 4, 5, true, false, 6, 7, 8, true);
-        Greeting.Stats stats = new Greeting.Stats(5, 2, 7, true, true, true, false, 9, full, true);
-        assertThat(copy(HeartbeatWire.GREETING.requests(), new Greeting(stats, 4, null)))
-                .startsWith("04");
+    void reasonsSurviveTheWire() {
         for (Operator.Reason reason : Operator.Reason.values()) {
             assertThat(copy(PlacementWire.OPERATORS.requests(), transfer(reason))).startsWith("03");
         }

@@ -26,7 +26,6 @@ class SnapshotFilesTest {
             Membership.ofVoters(List.of(new NodeId(1), new NodeId(2), new NodeId(3)));
     private static final SnapshotFile.Head HEAD =
             new SnapshotFile.Head(KEY, MEMBERS, ByteSlice.utf8("label"));
-    private static final String PART = "snapshots/7-40-3.part";
     private static final String WHOLE = "snapshots/7-40-3.whole";
 
     private final SimDisk disk = new SimDisk(new SimRandom(1));
@@ -59,38 +58,6 @@ class SnapshotFilesTest {
             }
         }
         assertThat(readWhole()).containsExactly("one", "two");
-    }
-
-    @Test
-    void aPartGoesOnAfterItsLastWholeChunkWhateverAPowerCutTore() throws IOException {
-        for (int seed = 0; seed < 50; seed++) {
-            SimDisk torn = new SimDisk(new SimRandom(seed));
-            SnapshotFiles there = new SnapshotFiles(torn);
-            SnapshotFile part = there.part(HEAD);
-            part.append(Chunk.of(KEY, 0, ByteSlice.utf8("durable")));
-            torn.losePower();
-            SnapshotFile found = there.part(HEAD);
-            assertThat(found.offset()).isEqualTo(7);
-            found.append(Chunk.of(KEY, 7, ByteSlice.utf8(" and more")));
-            found.end();
-            there.complete(KEY, found);
-            torn.losePower();
-            try (SnapshotSource whole = there.whole(KEY)) {
-                assertThat(texts(whole)).containsExactly("durable", " and more");
-            }
-        }
-    }
-
-    @Test
-    void aDamagedPartGoesOnBeforeTheDamage() throws IOException {
-        SnapshotFile part = files.part(HEAD);
-        part.append(Chunk.of(KEY, 0, ByteSlice.utf8("one")));
-        long behindFirst = disk.open(PART).size();
-        part.append(Chunk.of(KEY, 3, ByteSlice.utf8("two")));
-        disk.flipBit(PART, behindFirst + 9, 0);
-        assertThat(files.part(HEAD).offset()).isEqualTo(3);
-        disk.flipBit(PART, 20, 0);
-        assertThat(files.part(HEAD).offset()).as("nothing without a head").isZero();
     }
 
     @Test

@@ -90,7 +90,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void anotherLifeGoesOnAfterTheLastDurableChunk() {
+    void aTransferBeginsAnewAfterARestart() {
         handle(new SnapshotRequest.Offer(KEY.group(), INSTALL));
         handle(Chunk.of(KEY, 0, ByteSlice.utf8("one")));
         world.machine(new NodeId(2)).losePower();
@@ -101,7 +101,7 @@ class SnapshotReceiverTest {
                 .as("it was not offered in this life")
                 .isInstanceOf(SnapshotReply.Refused.class);
         assertThat(handle(new SnapshotRequest.Offer(KEY.group(), INSTALL)))
-                .isEqualTo(new SnapshotReply.Continue(3));
+                .isEqualTo(new SnapshotReply.Continue(0));
     }
 
     @Test
@@ -151,7 +151,11 @@ class SnapshotReceiverTest {
     }
 
     private SnapshotReply handle(SnapshotRequest request) {
-        return receiver.handle(request);
+        return step(
+                1,
+                request instanceof Chunk chunk
+                        ? chunk.withData(BlockCompression.compress(chunk.data()))
+                        : request);
     }
 
     private SnapshotReceiver newReceiver() {

@@ -3,7 +3,6 @@ package io.quorate.region.admission;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.RegionDescriptor;
@@ -138,7 +137,7 @@ public final class WriteAdmission {
 
     private void charge(RegionDescriptor region, long bytes, RegionReply reply) {
         RaftGroup group = groups.group(region.id().group());
-        if (group == null || !ClusterFeature.BULK_FLOW_CONTROL.isActive(env)) {
+        if (group == null) {
             return;
         }
         for (NodeId store : region.replicas()) {

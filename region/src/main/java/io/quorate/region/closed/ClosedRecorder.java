@@ -3,7 +3,6 @@ package io.quorate.region.closed;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Slack;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.replica.RegionReplica;
@@ -69,9 +68,7 @@ public final class ClosedRecorder {
     /// taken first, then the log is synced, and the file comes last.
     public void round() {
         Round round = unsaved.get();
-        if (round == null
-                || env.clock().nanos() - offeredNanos < APPLY_NANOS
-                || !ClusterFeature.RECORDED_CLOSED_TIMESTAMPS.isActive(env)) {
+        if (round == null || env.clock().nanos() - offeredNanos < APPLY_NANOS) {
             return;
         }
         try {

@@ -2,7 +2,6 @@ package io.quorate.region.maintenance;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.internal.maintenance.ReplicaCheck;
@@ -35,9 +34,6 @@ public final class BackgroundChecks {
     public void round() {
         long fromMillis = lastMillis;
         lastMillis = env.clock().wallMillis();
-        if (!ClusterFeature.STORE_MAINTENANCE.isActive(env)) {
-            return;
-        }
         ReplicaCheck check = new ReplicaCheck(env, true);
         for (RegionReplica replica : replicas) {
             RegionDescriptor region = replica.descriptor();

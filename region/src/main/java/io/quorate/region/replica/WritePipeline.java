@@ -11,7 +11,6 @@ import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Deadline;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
@@ -419,9 +418,7 @@ final class WritePipeline {
 
         private WriteCommand.Outcome withFiles(WriteCommand.Outcome outcome, MvccReader reader) {
             SstFormat format = context.engine().sstFormat();
-            return format == null || !ClusterFeature.LOCK_FILES.isActive(context.env())
-                    ? outcome
-                    : TransactionFiles.offer(outcome, keys, reader, format);
+            return format == null ? outcome : TransactionFiles.offer(outcome, keys, reader, format);
         }
 
         private void change(HeldLocks held, Judged judged) {
@@ -446,8 +443,7 @@ final class WritePipeline {
                                     opensFor,
                                     judged.outcome().writes(),
                                     judged.replaced(),
-                                    judged.foundNoLocks()
-                                            && ClusterFeature.NODE_COMMITS.isActive(context.env()))
+                                    judged.foundNoLocks())
                             : new RegionEntry.Ingest(header.epoch(), opensFor, files);
             ByteSlice bytes = entry.encode();
             if (bytes.length() > ENTRY_BYTES_MAX) {

@@ -7,7 +7,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Components;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.metrics.Event;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.PlacementRules;
@@ -369,13 +368,13 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                 memory.systemViewBytesMax(),
                 List.of(
                         StatementsView.of(monitor),
-                        TableRegionsView.of(env, regions),
+                        TableRegionsView.of( regions),
                         TableSizesView.of(env, regions),
                         EventsView.of(events),
                         LinksView.of(meta),
                         subscriptions.status(),
                         JobsView.of(jobs.registry()),
-                        ColocationGroupsView.of(env)),
+                        ColocationGroupsView.of()),
                 contents -> {
                     new SlotViews(positions).register(contents);
                     subscriptions.register(contents);
@@ -457,12 +456,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
     /// while the rules are the same. Its type is internal, so any release may change it.
     public @Nullable PlacementRules placementRules() {
         Catalog catalog = schemas.leases().current();
-        if (catalog == null) {
-            return null;
-        }
-        return ClusterFeature.COLOCATION.isActive(env)
-                ? placements.rulesOf(catalog)
-                : PlacementRules.NONE;
+        return catalog == null ? null : placements.rulesOf(catalog);
     }
 
     /// Which regions may merge, as far as the tables are concerned.

@@ -4,7 +4,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.event.Events;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.internal.HealthModel;
 import io.quorate.tso.internal.ClockHistory;
@@ -73,18 +72,13 @@ public final class PeerClocks implements HealthModel.Clocks {
         round(false);
     }
 
-    /// Whether every node runs a release that answers probes and reads the history.
-    public boolean isActive() {
-        return ClusterFeature.CLOCK_PROBES.isActive(env);
-    }
-
     /// The cluster's wall time, as well as it is known.
     public ClockReading now() {
         long nanos = env.clock().nanos();
         long local = env.clock().wallMillis();
         ClockReading known = median;
         if (known == null) {
-            boolean isAlone = isActive() && directory.members().size() == 1;
+            boolean isAlone = directory.members().size() == 1;
             return new ClockReading(nanos, local, isAlone ? Source.MAJORITY : Source.LOCAL);
         }
         long millis = known.wallMillis() + (nanos - known.nanos()) / NANOS_PER_MILLI;
@@ -94,7 +88,7 @@ public final class PeerClocks implements HealthModel.Clocks {
 
     /// Waits a moment for a majority's time, which a node that has just started does not know yet.
     public void awaitMajority() {
-        if (!isActive() || now().source() == Source.MAJORITY) {
+        if (now().source() == Source.MAJORITY) {
             return;
         }
         probe();
@@ -125,12 +119,10 @@ public final class PeerClocks implements HealthModel.Clocks {
 
     @Override
     public void round(boolean isFed) {
-        if (isActive()) {
-            updateMedian();
-            logOffsets();
-            if (!isFed) {
-                probe();
-            }
+        updateMedian();
+        logOffsets();
+        if (!isFed) {
+            probe();
         }
     }
 

@@ -5,7 +5,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Periodic;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient.SendResult;
@@ -44,9 +43,6 @@ public final class GarbageCollector implements GarbageCollection {
 
     /// As long as it takes for a node to count as dead.
     private static final long SILENCE_NANOS_MAX = 600_000_000_000L;
-
-    /// Earlier releases report holds of any age, and rely on the collector for this limit.
-    private static final long LEGACY_HOLD_MILLIS_MAX = 3_600_000;
 
     private final Env env;
     private final RegionCalls calls;
@@ -203,9 +199,6 @@ public final class GarbageCollector implements GarbageCollection {
         Map<NodeId, Timestamp> answers = running.oldestOn(asked);
         for (NodeId node : asked) {
             oldest = Timestamp.min(oldest, heldBy(node, answers.get(node)));
-        }
-        if (!ClusterFeature.LONG_TRANSACTIONS.isActive(env)) {
-            oldest = Timestamp.max(oldest, before(now, LEGACY_HOLD_MILLIS_MAX));
         }
         // Asked last: a hold is stored by a transaction that keeps its timestamp until then.
         return Timestamp.min(oldest, graveyard.heldAt(config.keptMillis()));

@@ -6,7 +6,6 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
 import io.quorate.tso.api.Timestamp;
@@ -73,9 +72,6 @@ public final class LockHolders {
     }
 
     private boolean isUnwrittenElsewhere(Question question) {
-        if (!ClusterFeature.LOCK_HOLDER_INQUIRY.isActive(env)) {
-            return false;
-        }
         return new Broadcast<>(env, SERVICE, CALL_NANOS, this::isUnwrittenHere)
                 .askUntil(members.get(), question, isUnwritten -> isUnwritten)
                 .containsValue(true);

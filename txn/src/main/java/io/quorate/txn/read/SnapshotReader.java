@@ -12,7 +12,6 @@ import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
 import io.quorate.common.memory.StatementMemory;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
@@ -122,9 +121,6 @@ public final class SnapshotReader {
     /// @param seen no commit at or below it appears afterwards
     public static @Nullable List<@Nullable ByteSlice> newest(
             RegionCalls calls, ByteSlice key, Timestamp seen) {
-        if (!ClusterFeature.NEWEST_READ.isActive(calls.env())) {
-            return null;
-        }
         SendResult sent =
                 calls.call(
                         key,

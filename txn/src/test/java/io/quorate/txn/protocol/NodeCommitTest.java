@@ -27,7 +27,6 @@ import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.protocol.OneLeader.Written;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commits over several regions that one node leads: what they cost, and that each region still answers for itself.
 @Scaled
@@ -228,12 +226,10 @@ class NodeCommitTest {
     }
 
     /// The regions take three turns on the threads. The first failure decides, after two timeouts; asking for the outcome takes a third.
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void aCommitWithoutAMajorityDoesNotWaitForEachRegion(int clusterVersion) {
+    @Test
+    void aCommitWithoutAMajorityDoesNotWaitForEachRegion() {
         int regions = 40;
         try (OneLeader cluster = new OneLeader(9, 1, 1, true, regions)) {
-            cluster.clusterVersion = clusterVersion;
             cluster.stores.losePower(LEADER);
             cluster.stores.losePower(FOLLOWER);
             cluster.world.runFor(Duration.ofSeconds(1));
@@ -302,19 +298,6 @@ class NodeCommitTest {
             bytes += value == null ? 0 : value.length();
         }
         return bytes;
-    }
-
-    @Test
-    void beforeItsClusterVersionEachRegionGetsItsOwnCall() {
-        try (OneLeader cluster = new OneLeader(7, 1, 1, true)) {
-            cluster.clusterVersion = 3;
-            cluster.calls.clear();
-            cluster.run(() -> {
-                cluster.put(4, "row", "1");
-                cluster.sleep(15);
-            });
-            assertThat(cluster.calls).isEqualTo(Collections.nCopies(8, SINGLE));
-        }
     }
 
     static LongStream seeds() {

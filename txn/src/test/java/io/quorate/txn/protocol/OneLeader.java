@@ -4,7 +4,6 @@ import static io.quorate.txn.protocol.ProtocolWorld.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
@@ -50,7 +49,6 @@ final class OneLeader implements AutoCloseable {
     final Set<RegionId> askedAlone = new HashSet<>();
 
     final List<Written> writes = new ArrayList<>();
-    int clusterVersion = VersionRange.SUPPORTED.newest();
     private long nextRegion = 100;
 
     /// @param step of the simulation, in which one thread runs until it waits
@@ -190,7 +188,6 @@ final class OneLeader implements AutoCloseable {
                 (_, method, arguments) ->
                         switch (method.getName()) {
                             case "network" -> network;
-                            case "clusterVersion" -> clusterVersion;
                             default -> method.invoke(machine, arguments);
                         });
     }

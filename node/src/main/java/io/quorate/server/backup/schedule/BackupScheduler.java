@@ -4,7 +4,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.server.backup.NodeTasks;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.internal.job.Jobs;
@@ -48,7 +47,8 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
     private volatile long lastGoodNanos;
 
     private volatile long pausedUntilNanos;
-    private boolean hasWarned; // owned by the thread that calls due
+
+    // owned by the thread that calls due
 
     private record Seen(ScheduleState state, long nowMillis) {}
 
@@ -88,13 +88,6 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
 
     @Override
     public List<JobSource.Due> due() {
-        if (!ClusterFeature.SCHEDULED_BACKUPS.isActive(env)) {
-            if (!hasWarned) {
-                hasWarned = true;
-                log.warn("scheduled backups begin when all nodes run this release");
-            }
-            return List.of();
-        }
         Seen seen = update((state, _) -> state);
         return isDue(seen.state(), seen.nowMillis())
                 ? List.of(new JobSource.Due("backup " + schedule.name(), this::takeTurn))
@@ -103,7 +96,7 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
 
     private boolean isDue(ScheduleState state, long nowMillis) {
         return env.clock().nanos() - pausedUntilNanos >= 0
-                && state.isDue(nowMillis, schedule.every(), !ClusterFeature.JOBS.isActive(env));
+                && state.isDue(nowMillis, schedule.every());
     }
 
     private void takeTurn() {

@@ -27,12 +27,11 @@ record ScheduleState(long createdMillis, Taken last, @Fixed long runner, long bu
         return new ScheduleState(nowMillis, new Taken(0, Timestamp.ZERO, ""), 0, 0);
     }
 
-    /// @param heedsLease false once all nodes take the lock of the job instead
-    boolean isDue(long nowMillis, Duration every, boolean heedsLease) {
+    boolean isDue(long nowMillis, Duration every) {
         long period = every.toMillis();
         if (runner != 0) {
             // A turn may have been interrupted in the full backup that follows its incremental one.
-            return !heedsLease || nowMillis >= busyUntilMillis;
+            return true;
         }
         return nowMillis >= busyUntilMillis && nowMillis / period > last.at().millis() / period;
     }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The members of the cluster as one of them sees them at one moment.
 public record Roster(SortedMap<NodeId, Sight> nodes) {
-
     /// Orders the nodes that could take over leaders, the best first, so that leaders come together.
     public static final Comparator<Sight> BEST_FIRST =
             Comparator.comparingInt(Sight::severity)
@@ -97,12 +96,6 @@ public record Roster(SortedMap<NodeId, Sight> nodes) {
     private static List<Sight> bestOff(List<Sight> nodes) {
         int least = nodes.stream().mapToInt(Sight::severity).min().orElse(0);
         return nodes.stream().filter(node -> node.severity() == least).toList();
-    }
-
-    /// Whether a node that was lost can be counted on again.
-    public boolean isBack(NodeId node) {
-        Sight sight = sightOf(node);
-        return sight.isUsable() && sight.isSteady();
     }
 
     /// Whether a node on other processors could take leaders.

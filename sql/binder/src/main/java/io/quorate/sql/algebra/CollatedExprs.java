@@ -110,16 +110,6 @@ public final class CollatedExprs {
                 : call.value();
     }
 
-    /// Whether it is a call that needs cluster version 4.
-    public static boolean isExtended(Expr expr) {
-        CollationFunction function = functionOf(expr);
-        if (function == null || function == CollationFunction.VALUE) {
-            return false;
-        }
-        Key call = as(function, expr);
-        return call == null || IcuLocale.decode(call.locale()).isExtended();
-    }
-
     private static @Nullable Key as(CollationFunction function, Expr expr) {
         return functionOf(expr) == function
                         && expr.children().get(1) instanceof Expr.Constant(String locale, _)

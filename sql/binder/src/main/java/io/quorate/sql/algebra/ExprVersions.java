@@ -4,7 +4,6 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.collation.UnicodePatterns;
-import io.quorate.sql.json.path.JsonPath;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
 
@@ -14,7 +13,6 @@ public final class ExprVersions {
 
     /// Adds those of an expression and all its operands.
     public static void addTree(Expr expr, RequiredVersion required) {
-        required.addIf(CollatedExprs.isExtended(expr), ClusterFeature.LOCALES);
         addNode(expr, required);
         expr.children().forEach(child -> addTree(child, required));
     }
@@ -23,8 +21,6 @@ public final class ExprVersions {
     public static void addNode(Expr expr, RequiredVersion required) {
         switch (expr) {
             case Expr.DomainValue domain -> addNode(domain.operand(), required);
-            case Expr.Constant constant when constant.value() instanceof JsonPath path ->
-                    required.addIf(path.hasDateTimeOrKeyValue(), ClusterFeature.JSON_PATH_METHODS);
             case Expr.Not not -> addNode(not.children().getFirst(), required);
 
             case Expr.PendingAggregate aggregate -> add(aggregate.call().function(), required);
@@ -44,7 +40,6 @@ public final class ExprVersions {
             required.add(BuiltIn.OPERATOR, operator.oid(), operator.symbol());
         }
         required.add(BuiltIn.FUNCTION, callee.oid(), callee.name());
-        required.addIf(UnicodePatterns.isVariant(callee.oid()), ClusterFeature.UNICODE_CLASSES);
         required.addIf(
                 UnicodePatterns.isVariant(callee.oid())
                         && UnicodePatterns.appliesPath(callee.name()),

@@ -1,7 +1,6 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.List;
@@ -12,38 +11,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A constant has the name of the parser's [ObjectKind]. Names are part of the locks that nodes exchange, and must stay.
 public enum CatalogKind {
-    DATABASE(DatabaseDescriptor.class, CommentTarget.DATABASE, Storage.CLUSTER, null),
-    ROLE(RoleDescriptor.class, CommentTarget.ROLE, Storage.CLUSTER, null),
-    SCHEMA(NamespaceDescriptor.class, CommentTarget.NAMESPACE, Storage.ROW, null),
-    TYPE(TypeDescriptor.class, CommentTarget.TYPE, Storage.ROW, null),
-    TABLE(TableDescriptor.class, CommentTarget.RELATION, Storage.ROW, null),
-    SEQUENCE(SequenceDescriptor.class, CommentTarget.RELATION, Storage.ROW, null),
-    VIEW(ViewDescriptor.class, CommentTarget.RELATION, Storage.ROW, null),
-    ROUTINE(RoutineDescriptor.class, CommentTarget.ROUTINE, Storage.ROW, ClusterFeature.ROUTINES),
-    COLLATION(
-            CollationDescriptor.class,
-            CommentTarget.COLLATION,
-            Storage.ROW,
-            ClusterFeature.COLLATIONS),
-    OPERATOR(
-            OperatorDescriptor.class,
-            CommentTarget.OPERATOR,
-            Storage.ROW,
-            ClusterFeature.USER_OPERATORS),
-    CAST(CastDescriptor.class, CommentTarget.CAST, Storage.ROW, ClusterFeature.USER_OPERATORS),
-    EXTENSION(DatabaseDescriptor.Extension.class, CommentTarget.EXTENSION, Storage.EMBEDDED, null),
+    DATABASE(DatabaseDescriptor.class, CommentTarget.DATABASE, Storage.CLUSTER),
+    ROLE(RoleDescriptor.class, CommentTarget.ROLE, Storage.CLUSTER),
+    SCHEMA(NamespaceDescriptor.class, CommentTarget.NAMESPACE, Storage.ROW),
+    TYPE(TypeDescriptor.class, CommentTarget.TYPE, Storage.ROW),
+    TABLE(TableDescriptor.class, CommentTarget.RELATION, Storage.ROW),
+    SEQUENCE(SequenceDescriptor.class, CommentTarget.RELATION, Storage.ROW),
+    VIEW(ViewDescriptor.class, CommentTarget.RELATION, Storage.ROW),
+    ROUTINE(RoutineDescriptor.class, CommentTarget.ROUTINE, Storage.ROW),
+    COLLATION(CollationDescriptor.class, CommentTarget.COLLATION, Storage.ROW),
+    OPERATOR(OperatorDescriptor.class, CommentTarget.OPERATOR, Storage.ROW),
+    CAST(CastDescriptor.class, CommentTarget.CAST, Storage.ROW),
+    EXTENSION(DatabaseDescriptor.Extension.class, CommentTarget.EXTENSION, Storage.EMBEDDED),
     TEXT_SEARCH_CONFIGURATION(
-            TextSearchDescriptor.class,
-            CommentTarget.SEARCH_CONFIGURATION,
-            Storage.EMBEDDED,
-            ClusterFeature.TEXT_SEARCH_CONFIGURATIONS),
-    PUBLICATION(
-            Publication.class,
-            CommentTarget.PUBLICATION,
-            Storage.EMBEDDED,
-            ClusterFeature.LOGICAL_REPLICATION),
-    SUBSCRIPTION(
-            Subscription.class, Subscription.CLASS_OID, Storage.ROW, ClusterFeature.SUBSCRIPTIONS),
+            TextSearchDescriptor.class, CommentTarget.SEARCH_CONFIGURATION, Storage.EMBEDDED),
+    PUBLICATION(Publication.class, CommentTarget.PUBLICATION, Storage.EMBEDDED),
+    SUBSCRIPTION(Subscription.class, Subscription.CLASS_OID, Storage.ROW),
     ;
 
     public static final List<CatalogKind> ALL = List.of(values());
@@ -61,18 +44,12 @@ public enum CatalogKind {
     private final Class<? extends CatalogObject> descriptor;
     private final long classOid;
     private final Storage storage;
-    private final @Nullable ClusterFeature feature;
     private final String noun = name().toLowerCase(Locale.ROOT).replace('_', ' ');
 
-    CatalogKind(
-            Class<? extends CatalogObject> descriptor,
-            long classOid,
-            Storage storage,
-            @Nullable ClusterFeature feature) {
+    CatalogKind(Class<? extends CatalogObject> descriptor, long classOid, Storage storage) {
         this.descriptor = descriptor;
         this.classOid = classOid;
         this.storage = storage;
-        this.feature = feature;
     }
 
     static CatalogKind of(CatalogObject object) {
@@ -103,11 +80,6 @@ public enum CatalogKind {
 
     public Storage storage() {
         return storage;
-    }
-
-    /// The feature that must be active before such an object is stored; null if every release has the kind.
-    public @Nullable ClusterFeature feature() {
-        return feature;
     }
 
     public String noun() {

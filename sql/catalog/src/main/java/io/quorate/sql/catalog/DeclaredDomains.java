@@ -1,6 +1,5 @@
 package io.quorate.sql.catalog;
 
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.type.SqlType;
@@ -88,20 +87,5 @@ public final class DeclaredDomains {
             found.addAll(ofParts(part.type(), part.declared(), schema));
         }
         return found;
-    }
-
-    /// Whether a descriptor needs [ClusterFeature#NESTED_DOMAINS].
-    public static boolean areNestedIn(SchemaObjects objects) {
-        return objects.types().values().stream().anyMatch(DeclaredDomains::nests)
-                || objects.tables().values().stream()
-                        .flatMap(table -> table.columns().stream())
-                        .anyMatch(column ->
-                                column.domain() != 0
-                                        && objects.types().get(column.domain()) == null);
-    }
-
-    private static boolean nests(TypeDescriptor type) {
-        return (type instanceof DomainType domain && domain.domain() != 0)
-                || (type instanceof CompositeType composite && !composite.domains().isEmpty());
     }
 }

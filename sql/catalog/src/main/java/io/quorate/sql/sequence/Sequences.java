@@ -9,7 +9,6 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Periodic;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.tso.api.Timestamp;
@@ -110,9 +109,7 @@ public final class Sequences {
 
     /// Whether no value has been drawn after this one, on any node.
     boolean isLast(SequenceDescriptor sequence, long value) {
-        return ClusterFeature.SEQUENCE_POSITION.isActive(env)
-                ? request(sequence, 0, true).equals(new ValueRange(value, 1))
-                : position(sequence).equals(new SequencePosition(value, true));
+        return request(sequence, 0, true).equals(new ValueRange(value, 1));
     }
 
     void set(SequenceDescriptor sequence, long value, boolean called) {

@@ -33,11 +33,9 @@ public enum BuiltIn {
 
     private record Key(BuiltIn kind, String id) {}
 
-    /// The oldest supported version for a user's object, and for the binder's own functions, whose oids are negative.
+    /// 0 for a user's object, and for the binder's own functions, whose oids are negative.
     public int since(long oid) {
-        return oid > 0 && oid < FIRST_USER_OID
-                ? since(Long.toString(oid))
-                : VersionRange.SUPPORTED.oldest();
+        return oid > 0 && oid < FIRST_USER_OID ? since(Long.toString(oid)) : 0;
     }
 
     public int since(String name) {

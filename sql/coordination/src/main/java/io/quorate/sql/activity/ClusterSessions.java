@@ -8,7 +8,6 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.internal.ProcessIds;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,13 +65,10 @@ public final class ClusterSessions {
         return new SessionWire.Reply(
                 true,
                 sessions,
-                ClusterFeature.REPLICATION_STATISTICS.isActive(env) ? walSenders : null,
-                ClusterFeature.SESSION_ENCRYPTION.isActive(env)
-                        ? sessions.stream()
-                                .map(each ->
-                                        Check.present(each.encryption(), "the session is local"))
-                                .toList()
-                        : null);
+                walSenders,
+                sessions.stream()
+                        .map(each -> Check.present(each.encryption(), "the session is local"))
+                        .toList());
     }
 
     /// Of all nodes that answer.

@@ -7,7 +7,6 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.api.Session.Notification;
@@ -157,11 +156,10 @@ final class NotificationLog {
         ///
         /// The first call only finds the starting point, and its result is to be ignored.
         List<Entry> next() {
-            boolean hasMarkers = ClusterFeature.NOTIFICATION_MARKERS.isActive(env);
             InternalTransaction transaction = begin(true);
             try {
                 Timestamp snapshot = transaction.statement().readTimestamp();
-                Timestamp next = plus(snapshot, hasMarkers ? COMMIT_MILLIS - PROMPT_MILLIS : 0);
+                Timestamp next = plus(snapshot, COMMIT_MILLIS - PROMPT_MILLIS);
                 Map<ByteSlice, Entry> found =
                         unseen(transaction, key(from == null ? next : from, 0));
                 seen.addAll(found.keySet());

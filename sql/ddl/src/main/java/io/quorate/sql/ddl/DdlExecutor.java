@@ -234,7 +234,7 @@ public final class DdlExecutor {
             return table;
         }
         Partitioning parts = PartitionBounds.partitioning(by, table, session);
-        boolean shares = !session.changes().allowsInheritance();
+        boolean shares = !session.changes().allows(ClusterFeature.INHERITANCE);
         if (shares && parts.strategy() == Partitioning.Strategy.HASH) {
             throw ClusterFeature.INHERITANCE.refusal("hash partitioning");
         }

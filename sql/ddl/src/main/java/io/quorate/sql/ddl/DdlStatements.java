@@ -3,7 +3,6 @@ package io.quorate.sql.ddl;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -20,7 +19,6 @@ import io.quorate.sql.ddl.publication.PublicationUpkeep;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
-import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.role.LargeObjectChanges;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
@@ -33,7 +31,6 @@ import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.ddl.type.RowTypeUsers;
-import io.quorate.sql.ddl.type.RowTypeVersions;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.RoleStatement;
@@ -70,9 +67,6 @@ public final class DdlStatements {
 
     /// Runs a statement on tables, other objects or roles, or ADMIN UPGRADE. Returns the command tag.
     public String run(Statement statement, DdlStatementSession session) {
-        if (!ClusterFeature.NESTED_DOMAINS.isActiveAt(session.clusterVersion())) {
-            UserTypes.requireDomainArrays(statement, session);
-        }
         return keepingRowTypes(
                 session,
                 () ->
@@ -104,7 +98,7 @@ public final class DdlStatements {
         Schema before = session.changes().known();
         CrossDatabaseNames.refuseIn(statement, before);
         session.authorize(statement);
-        ColumnCollations.requireStorable(statement, session)
+        ColumnCollations.extendedIn(statement, session)
                 .forEach(each -> ColumnCollations.announce(each.locale(), session));
         // The statement's expressions could change the role.
         long creator = session.principal().oid();
@@ -120,7 +114,6 @@ public final class DdlStatements {
                                     "this statement in CREATE SCHEMA", statement.position());
                 };
         adopt.run();
-        RowTypeVersions.check(before, session.changes().known(), session.clusterVersion());
         StandardBodies.keepMeaning(before, session);
         PublicationUpkeep.after(statement, before, session);
         return tag;

@@ -40,7 +40,6 @@ record ObjectChanges(DdlSession session) {
 
     void create(CreateObject statement, String namespace) {
         CatalogKind kind = CatalogKind.valueOf(statement.kind().name());
-        session.changes().requireStorable(kind);
         refuseTemporary(kind, namespace);
         CatalogObject.InSchema object = define(statement, namespace);
         if (!isTaken(object)) {

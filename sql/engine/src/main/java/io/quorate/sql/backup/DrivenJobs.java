@@ -8,7 +8,6 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.internal.backup.JobControl;
 import io.quorate.sql.internal.job.Job;
@@ -73,7 +72,7 @@ public final class DrivenJobs {
         driven.arrived.addAll(update.tasks());
         return new JobControl.Status(
                 job.id(),
-                ClusterFeature.JOBS.isActive(env),
+                true,
                 nodes.get().size() * Math.max(1, processors),
                 job.isCancelledByUser()
                         ? "canceling job " + JobStatus.numberOf(job.id()) + " due to user request"

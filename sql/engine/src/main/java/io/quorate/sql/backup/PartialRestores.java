@@ -4,7 +4,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.VersionPage;
 import io.quorate.sql.catalog.store.CatalogStore;
@@ -54,11 +53,6 @@ final class PartialRestores implements PartialRestore {
 
     @Override
     public Plan begin(Request request) {
-        ClusterFeature.DESTROYED_STORAGE.require(env, "a restore into a live cluster");
-        if (request.parts() != null) {
-            ClusterFeature.SCHEMA_RESTORES.require(
-                    env, "a restore of a schema or of several tables");
-        }
         SelectedPart part = new SelectedPart(request, store, env.clusterVersion());
         restores.moveClockPast(request.at());
         PartialRestoreState state =

@@ -6,7 +6,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.VersionPage;
@@ -106,7 +105,6 @@ final class Restores {
 
     /// See [JobControl#advanceRestore].
     JobControl.Restored advance(BackupService.Point point, JobControl.Restored restored) {
-        ClusterFeature.JOBS.require(env, "a resumable restore");
         return own.call(transaction ->
                 new RestoreProgress(loading(transaction, point).start(), restored)
                         .advance(transaction));

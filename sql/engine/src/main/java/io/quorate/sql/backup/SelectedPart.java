@@ -4,7 +4,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -69,7 +68,7 @@ final class SelectedPart {
                         ? null
                         : setOf(request, schema);
         tables = set == null ? List.copyOf(schema.tables()) : set.tables();
-        hasLargeObjects = set == null && ClusterFeature.LARGE_OBJECTS.isActiveAt(clusterVersion);
+        hasLargeObjects = set == null;
     }
 
     int storageCount() {

@@ -7,7 +7,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.metrics.Event;
-import io.quorate.common.version.ClusterFeature;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -30,11 +29,9 @@ public final class ClusterEvents {
 
     /// Newest first, of the nodes that answer within a second.
     public List<Event> all() {
-        List<NodeId> asked =
-                ClusterFeature.EVENTS.isActive(env) ? nodes.get() : List.of(env.node());
         Collection<List<Event>> lists =
                 new Broadcast<>(env, SERVICE, CALL_NANOS, _ -> env.metrics().events().recent())
-                        .ask(asked, true)
+                        .ask(nodes.get(), true)
                         .values();
         Cancellation.check();
         return lists.stream()

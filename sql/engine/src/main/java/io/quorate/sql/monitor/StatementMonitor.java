@@ -6,7 +6,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.internal.LogText;
 import io.quorate.common.metrics.Latency;
-import io.quorate.common.version.ClusterFeature;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -57,8 +56,7 @@ public final class StatementMonitor {
                                 table.reset(reset);
                             }
                             return new StatementWire.Reply(
-                                    reset == null ? table.totals() : List.of(),
-                                    ClusterFeature.ROUND_TRIP_COUNTS.isActive(env));
+                                    reset == null ? table.totals() : List.of());
                         });
     }
 

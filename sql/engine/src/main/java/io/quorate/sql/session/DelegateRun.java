@@ -11,7 +11,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.ddl.lease.SchemaPin;
@@ -98,8 +97,8 @@ final class DelegateRun {
     private final List<Values> used = new ArrayList<>(0);
     private final UsageTally tally;
 
-    /// The counts of the statements that succeeded; null unless the reply reports them.
-    private final @Nullable List<UsageTally.Count> usage;
+    /// The counts of the statements that succeeded.
+    private final List<UsageTally.Count> usage = new ArrayList<>();
 
     /// The table locks of the statements that succeeded; null unless the reply reports them.
     private final @Nullable Set<Lock> tableLocks;
@@ -126,16 +125,12 @@ final class DelegateRun {
         this.leaders = leaders;
         this.delegate = delegate;
         this.request = request;
-        tableLocks =
-                request.scope() instanceof InLeaf && ClusterFeature.LEAF_TABLE_LOCKS.isActive(env)
-                        ? new LinkedHashSet<>()
-                        : null;
+        tableLocks = request.scope() instanceof InLeaf ? new LinkedHashSet<>() : null;
         this.env = env;
         clock = env.clock();
         node = env.node();
         parts = delegate.parts();
         tally = parts.session().usage().tally();
-        usage = ClusterFeature.USAGE_COUNTERS.isActive(env) ? new ArrayList<>() : null;
         transactions = parts.session().transactions();
         sequences = parts.functions().sequences();
         arrivedNanos = clock.nanos();
@@ -238,7 +233,7 @@ final class DelegateRun {
                 return Ending.UNSUITED;
             }
             used.addAll(sequences.endJournal());
-            keepUsage();
+            usage.addAll(tally.take());
             sequenceState = sequences.state(schema);
             hiddenRows = transactions.active().hiddenRows();
             if (leaf != null) {
@@ -246,15 +241,6 @@ final class DelegateRun {
             }
         }
         return Ending.DONE;
-    }
-
-    /// A gateway of an older release takes no counts, but automatic ANALYZE needs them.
-    private void keepUsage() {
-        if (usage == null) {
-            parts.session().usage().publish();
-        } else {
-            usage.addAll(tally.take());
-        }
     }
 
     private Result runOne(Call call) {
@@ -435,7 +421,7 @@ final class DelegateRun {
                                                 - clock.nanos()));
                 return parts.runner().commit();
             });
-            keepUsage();
+            usage.addAll(tally.take());
             // The commit may have corrected the route.
             return reply(success, null, running.unusedTimestamp());
         } catch (QuorateException error) {
@@ -464,6 +450,6 @@ final class DelegateRun {
                 isMisplaced,
                 tableLocks == null ? null : List.copyOf(tableLocks),
                 request.route() == null ? null : leaders.correctionOf(request.route()),
-                usage == null || usage.isEmpty() ? null : List.copyOf(usage));
+                usage.isEmpty() ? null : List.copyOf(usage));
     }
 }

@@ -71,10 +71,6 @@ public final class Delegates implements AutoCloseable {
     }
 
     private ForwardReply run(ForwardRequest request) {
-        if (request.scope() instanceof ForwardRequest.Whole && request.route() == null) {
-            // A gateway of cluster version 3 would look for its receipt in a row.
-            return ForwardReply.refusing(request, ForwardReply.Ending.UNSUITED);
-        }
         try {
             Delegate delegate =
                     running.incrementAndGet() > RUNNING_MAX ? null : take(request.session());

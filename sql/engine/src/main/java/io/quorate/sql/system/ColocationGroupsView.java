@@ -1,6 +1,5 @@
 package io.quorate.sql.system;
 
-import io.quorate.common.env.Env;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
@@ -19,7 +18,7 @@ public final class ColocationGroupsView {
 
     private ColocationGroupsView() {}
 
-    public static SystemView of(Env env) {
+    public static SystemView of() {
         return new SystemView(
                 OID,
                 Oids.INTERNAL_SCHEMA,
@@ -31,11 +30,11 @@ public final class ColocationGroupsView {
                         new SystemColumn("table_name", SqlType.TEXT, true),
                         new SystemColumn("index_name", SqlType.TEXT, false),
                         new SystemColumn("leader_zone", SqlType.TEXT, false)),
-                (context, scan) -> fill(env, context.schema(), scan));
+                (context, scan) -> fill(context.schema(), scan));
     }
 
-    private static void fill(Env env, Schema schema, SystemView.Scan rows) {
-        CatalogPlacement placement = CatalogPlacement.inEffect(schema.catalog(), env);
+    private static void fill(Schema schema, SystemView.Scan rows) {
+        CatalogPlacement placement = new CatalogPlacement(schema.catalog());
 
         for (ColocationGroup group : placement.groups()) {
             if (schema.table(group.root()) == null) {

@@ -2,7 +2,6 @@ package io.quorate.sql.system;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
@@ -44,7 +43,7 @@ public final class TableRegionsView {
 
     private TableRegionsView() {}
 
-    public static SystemView of(Env env, RegionClient regions) {
+    public static SystemView of(RegionClient regions) {
         return new SystemView(
                 OID,
                 "quorate_internal",
@@ -67,11 +66,10 @@ public final class TableRegionsView {
                         new SystemColumn("colocation_group", SqlType.TEXT, false),
                         new SystemColumn("slice", SqlType.TEXT, false),
                         new SystemColumn("leader_zone", SqlType.TEXT, false)),
-                (context, scan) -> fill(env, regions, context, scan));
+                (context, scan) -> fill(regions, context, scan));
     }
 
-    private static void fill(
-            Env env, RegionClient client, SystemContext context, SystemView.Scan rows) {
+    private static void fill(RegionClient client, SystemContext context, SystemView.Scan rows) {
         Principal reader = Principal.of(context);
         if (!reader.hasPrivilegesOf(RoleDirectory.MONITOR)) {
             throw Principal.refusal("permission denied for view table_regions")
@@ -92,7 +90,7 @@ public final class TableRegionsView {
         // Keys are values of rows.
         KeyText keys =
                 reader.isSuperuser() ? new KeyText(catalog.tables(), context.format().get()) : null;
-        CatalogPlacement placement = CatalogPlacement.inEffect(catalog, env);
+        CatalogPlacement placement = new CatalogPlacement(catalog);
         RegionSlices slices = new RegionSlices(placement.groups(), regions.navigableKeySet());
         SessionFormat format = context.format().get();
 

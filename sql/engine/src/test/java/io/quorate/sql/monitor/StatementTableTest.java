@@ -37,7 +37,7 @@ class StatementTableTest {
             (i < 3 ? table : other).add(run(1, millis[i]));
         }
         ByteWriter wire = new ByteWriter();
-        StatementWire.SERVICE.replies().write(new StatementWire.Reply(other.totals(), true), wire);
+        StatementWire.SERVICE.replies().write(new StatementWire.Reply(other.totals()), wire);
         var received = StatementWire.SERVICE.replies().read(new ByteReader(wire.toSlice()));
         assertThat(received.totals()).isEqualTo(other.totals());
         assertThat(table.totals().getFirst().plus(received.totals().getFirst()).roundTrips())
@@ -49,18 +49,6 @@ class StatementTableTest {
                             sum.total(), sum.min(), sum.max(), sum.mean(), sum.standardDeviation()
                         })
                 .containsExactly(new double[] {40, 2, 9, 5, 2}, within(1e-9));
-    }
-
-    @Test
-    void aReplyOfTheOlderVersionHasNoRoundTrips() {
-        table.add(run(1, 1));
-        ByteWriter wire = new ByteWriter();
-        StatementWire.SERVICE.replies().write(new StatementWire.Reply(table.totals(), false), wire);
-        ByteReader in = new ByteReader(wire.toSlice());
-        assertThat(StatementWire.SERVICE.replies().read(in).totals().getFirst().roundTrips())
-                .isZero();
-        in.expectEnd();
-        assertThat(new ByteReader(wire.toSlice()).getByte()).isEqualTo(1);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.statistics.ClusterActivity;
+import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
@@ -41,6 +42,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One session over one [MemoryTransaction], answering in text.
@@ -163,7 +165,7 @@ final class TestDatabase {
                                 new ClusterActivity(
                                         List.of(), new LockListing(List.of(), List.of(), null)),
                         sequence -> new SequencePosition(sequence.first(), false),
-                        _ -> UsageTotals.UNKNOWN,
+                        _ -> new UsageTotals(new UsageTally(), Map.of()),
                         0,
                         List::of,
                         () -> SessionFormat.DEFAULT,

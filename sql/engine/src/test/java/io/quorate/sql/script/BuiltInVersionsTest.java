@@ -4,21 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.QuorateSql;
-import io.quorate.sql.algebra.Callee;
-import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.algebra.ExprVersions;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
-import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.resolve.Functions;
-import io.quorate.sql.function.resolve.Operators;
-import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.version.BuiltIn;
-import io.quorate.sql.version.RequiredVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +20,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -118,7 +110,7 @@ final class BuiltInVersionsTest {
     }
 
     @Test
-    void theSetClauseOfARoutineWaitsForItsValue() {
+    void theSetClauseOfARoutineWaitsForItsSetting() {
         String create = "CREATE OR REPLACE FUNCTION f() RETURNS int SET %s RETURN hashtext('a')";
         node.setClusterVersion(3);
         try (Session session = open()) {
@@ -126,7 +118,7 @@ final class BuiltInVersionsTest {
                 assertThat(SessionScriptTest.answer(session, create.formatted(old)))
                         .containsExactly("CREATE FUNCTION");
             }
-            String later = create.formatted("synchronous_commit = off");
+            String later = create.formatted("transaction_timeout = 5");
             assertThat(SessionScriptTest.answer(session, later).getFirst())
                     .endsWith("needs cluster version 4");
             node.setClusterVersion(4);
@@ -135,53 +127,21 @@ final class BuiltInVersionsTest {
     }
 
     @Test
-    void featuresOfNewerPostgresAreStoredOnlyAtVersionFour() {
+    void builtInsAreStoredOnlyFromTheirVersionOn() {
         node.setClusterVersion(3);
         try (Session session = open()) {
-            Statements.run(
-                    session,
-                    "CREATE TABLE t (v text); CREATE ROLE a; CREATE ROLE b; GRANT a TO b WITH ADMIN OPTION GRANTED BY a; GRANT ALL ON t TO a; REVOKE ALL ON t FROM a");
-            Statements.run(
-                    session,
-                    "CREATE INDEX ON t (v text_pattern_ops); CREATE VIEW u AS SELECT * FROM (SELECT 1)");
+            Statements.run(session, "CREATE TABLE t (v text); CREATE ROLE a");
             session.takeNotices();
             for (String statement :
                     List.of(
-                            "GRANT a TO b WITH SET FALSE",
-                            "GRANT pg_maintain TO b",
-                            "GRANT MAINTAIN ON t TO a",
-                            "ALTER DEFAULT PRIVILEGES GRANT MAINTAIN ON TABLES TO a",
-                            "COMMENT ON ROLE a IS 'x'",
                             "ALTER ROLE a SET transaction_timeout = 5",
                             "ALTER TABLE t ADD CHECK (v IS NOT JSON)",
                             "ALTER TABLE t ADD id uuid DEFAULT uuidv7()",
-                            "CREATE VIEW w AS SELECT any_value(1)",
-                            "CREATE PUBLICATION p WITH (publish_generated_columns = stored)",
-                            "CREATE FUNCTION f() RETURNS text BEGIN ATOMIC MERGE INTO t USING u ON true WHEN MATCHED THEN DELETE RETURNING v; END")) {
+                            "CREATE VIEW w AS SELECT any_value(1)")) {
                 assertThat(Statements.answer(session, statement).getFirst())
                         .as(statement)
                         .endsWith("needs cluster version 4");
             }
-        }
-    }
-
-    @Test
-    void unicodeClassesAreSentOnlyToNodesThatHaveThem() {
-        Operators operators = Functions.builtin().operators();
-        int original = operators.resolve("~", SqlType.TEXT, SqlType.TEXT).operator().oid();
-        Expr text = new Expr.ColumnRef(0, SqlType.TEXT);
-        for (int oid :
-                List.of(original, UnicodePatterns.variantOid(original, CharClasses.UNICODE))) {
-            Callee callee =
-                    Callee.of(
-                            Objects.requireNonNull(
-                                    operators.bound(
-                                            oid,
-                                            List.of(SqlType.TEXT, SqlType.TEXT),
-                                            SqlType.BOOL)));
-            Expr call = new Expr.Call(callee, List.of(text, text));
-            assertThat(RequiredVersion.isMet(3, uses -> ExprVersions.addTree(call, uses)))
-                    .isEqualTo(oid == original);
         }
     }
 

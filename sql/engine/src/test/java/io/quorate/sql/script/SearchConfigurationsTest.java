@@ -24,15 +24,6 @@ final class SearchConfigurationsTest {
     private final QuorateSql engine = node.engine();
 
     @Test
-    void catalogWaitsForTheClusterVersion() {
-        node.setClusterVersion(2);
-        assertThat(run("CREATE TEXT SEARCH CONFIGURATION prose (COPY = english)"))
-                .startsWith("ERROR 0A000: a text search configuration needs cluster version 3");
-        assertThat(run("CREATE TABLE t (language regconfig)"))
-                .startsWith("ERROR 0A000: type regconfig needs cluster version 3");
-    }
-
-    @Test
     void indexedConfigurationKeepsItsMappings() {
         run(DEFINITIONS);
         String alter = "ALTER TEXT SEARCH CONFIGURATION prose DROP MAPPING FOR word";

@@ -17,7 +17,6 @@ final class StoredDefaultsTest {
         List<String> changes =
                 List.of(
                         "ALTER ROLE app SET temp_file_limit = '1GB'",
-                        "ALTER ROLE app SET session_replication_role = replica",
                         "ALTER ROLE app IN DATABASE quorate SET statement_forwarding = off",
                         "ALTER DATABASE quorate SET default_text_search_config = simple");
         node.setClusterVersion(2);

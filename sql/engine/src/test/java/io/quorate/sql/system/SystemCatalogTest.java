@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.statistics.ClusterActivity;
+import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.type.ObjectNames;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -185,7 +187,7 @@ class SystemCatalogTest {
                                 new ClusterActivity(
                                         List.of(), new LockListing(List.of(), List.of(), null)),
                         sequence -> new SequencePosition(sequence.first(), false),
-                        _ -> UsageTotals.UNKNOWN,
+                        _ -> new UsageTotals(new UsageTally(), Map.of()),
                         0,
                         () -> SEARCH_PATH,
                         () -> SessionFormat.DEFAULT,

@@ -1,11 +1,9 @@
 package io.quorate.sql.plan;
 
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.ExprVersions;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.row.ColumnSource;
-import io.quorate.sql.row.KeyParts;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
@@ -88,10 +86,6 @@ public record Fragment(
     public void addBuiltIns(RequiredVersion required) {
         keyTypes.forEach(required::add);
         columns.forEach(column -> required.add(column.type()));
-        required.addIf(
-                columns.stream().anyMatch(ColumnSource.Derived.class::isInstance),
-                ClusterFeature.ROW_WRITERS);
-        required.addIf(keyTypes.contains(KeyParts.SORT_KEY), ClusterFeature.LOCALES);
         filter.forEach(each -> ExprVersions.addTree(each, required));
         if (output instanceof Output.Groups groups) {
             groups.keys().forEach(each -> ExprVersions.addTree(each, required));

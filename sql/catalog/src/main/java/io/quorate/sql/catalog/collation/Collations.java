@@ -3,13 +3,8 @@ package io.quorate.sql.catalog.collation;
 import com.ibm.icu.util.ULocale;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SchemaObjects;
-import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TypeDescriptor;
-import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
@@ -78,10 +73,6 @@ public final class Collations {
             return List.copyOf(all);
         }
     }
-
-    /// A COLLATE clause in bound SQL that cluster version 2 cannot read, unless it names a user's collation.
-    private static final Pattern NEWER_CLAUSE =
-            Pattern.compile("COLLATE (pg_catalog\\.)?(\"[^\"]*-x-icu\"|ucs_basic|\"C\\.utf8\")");
 
     /// Loaded on first use, since it reads ICU's list of locales.
     private static final class Icu {
@@ -169,7 +160,7 @@ public final class Collations {
         return locale != null && locale.followsGlibc() ? predefined.followingGlibc() : predefined;
     }
 
-    /// Whether it needs [ClusterFeature#LOCALES].
+    /// Whether release 0.4.0 or a later one added this kind of collation.
     public static boolean isExtended(Collation collation) {
         IcuLocale locale = collation.locale();
         return (locale != null && locale.isExtended())
@@ -266,34 +257,5 @@ public final class Collations {
                                 .formatted(
                                         describe(one, schema).name(),
                                         describe(other, schema).name()));
-    }
-
-    /// Whether the objects need [ClusterFeature#COLLATIONS].
-    public static boolean occurIn(SchemaObjects objects) {
-        return !objects.collations().isEmpty()
-                || objects.tables().values().stream().anyMatch(Collations::occurIn)
-                || objects.views().values().stream()
-                        .anyMatch(view -> occurIn(view.asTable()) || occurIn(view.query().sql()))
-                || objects.types().values().stream()
-                        .anyMatch(type ->
-                                type instanceof TypeDescriptor.DomainType domain
-                                        && (domain.collation() != null
-                                                || occurIn(domain.defaultSql())
-                                                || occurIn(domain.checks())));
-    }
-
-    private static boolean occurIn(TableDescriptor table) {
-        return !table.collations().isEmpty()
-                || table.columns().stream().anyMatch(column -> occurIn(column.defaultSql()))
-                || occurIn(table.checks())
-                || (table.query() != null && occurIn(table.query().definition().sql()));
-    }
-
-    private static boolean occurIn(List<CheckDescriptor> checks) {
-        return checks.stream().anyMatch(check -> occurIn(check.expressionSql()));
-    }
-
-    private static boolean occurIn(@Nullable String sql) {
-        return sql != null && NEWER_CLAUSE.matcher(sql).find();
     }
 }

@@ -6,19 +6,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The cluster's usage counters, either of the tables of one database or of all databases themselves.
 ///
-/// @param counts null until the cluster version is reached at which all nodes count
 /// @param resetMillis by database, the time of its last reset since 1970
-public record UsageTotals(@Nullable UsageTally counts, Map<Long, Long> resetMillis) {
-    public static final UsageTotals UNKNOWN = new UsageTotals(null, Map.of());
-
+public record UsageTotals(UsageTally counts, Map<Long, Long> resetMillis) {
     public @Nullable Long get(UsageCounter counter) {
         return sum(List.of(counter));
     }
 
     /// Null if there are none.
     public @Nullable Long sum(List<UsageCounter> counters) {
-        return counts == null || counters.isEmpty()
-                ? null
-                : (Long) counters.stream().mapToLong(counts::get).sum();
+        return counters.isEmpty() ? null : (Long) counters.stream().mapToLong(counts::get).sum();
     }
 }

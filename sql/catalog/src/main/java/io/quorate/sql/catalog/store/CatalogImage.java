@@ -91,7 +91,7 @@ public final class CatalogImage {
     }
 
     /// Throws 0A000 if a backup's catalog was written at a later cluster version than the active one. A catalog from
-    /// before [ClusterFeature#CATALOG_STAMP] passes, and is left to [CatalogVersions].
+    /// before cluster version 4 passes, and is left to [CatalogVersions].
     public static void requireReadable(Map<ByteSlice, ByteSlice> rows, int clusterVersion) {
         int written = VersionRow.decode(rows.get(CatalogStore.VERSION_KEY)).clusterVersion();
         if (written > clusterVersion) {

@@ -6,25 +6,13 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.DeclaredDomains;
-import io.quorate.sql.catalog.Publication;
-import io.quorate.sql.catalog.Replication;
-import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
-import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
-import io.quorate.sql.catalog.part.DatabaseLocale;
-import io.quorate.sql.catalog.part.IndexAttribute;
-import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.catalog.part.Inheritance;
-import io.quorate.sql.catalog.part.RightsDescriptor;
-import io.quorate.sql.catalog.part.RowSecurity;
-import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
@@ -33,12 +21,11 @@ import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps descriptors out of the catalog until every node can read them. Schema changes and restores share these checks,
-/// which throw 0A000. The binder checks the functions and syntax of stored SQL.
+/// which throw 0A000. The binder checks the functions of stored SQL.
 public final class CatalogVersions {
     /// A constant in bound SQL, up to the oid of its type.
     private static final Pattern CONSTANT = Pattern.compile("pg_bound\\.constant\\((\\d{1,9}),");
@@ -64,51 +51,21 @@ public final class CatalogVersions {
                 clusterVersion, required -> new CatalogVersions(required).add(extension));
     }
 
-    public static void check(RightsDescriptor rights, int clusterVersion) {
-        RequiredVersion.check(
-                clusterVersion,
-                required -> new CatalogVersions(required).addGrants(rights.grants()));
-    }
-
     private void add(Catalog catalog) {
-        required.addIf(!catalog.settings().isEmpty(), ClusterFeature.CLUSTER_SETTINGS);
-        addSettings(catalog.settings());
         for (DatabaseDescriptor database : catalog.databases()) {
-            addSettings(database.settings());
-            required.addIf(!database.locale().equals(DatabaseLocale.C), ClusterFeature.LOCALES);
             addLocale(database.locale().locale());
             required.addIf(database.locale().appliesToPaths(), ClusterFeature.JSON_PATH_CLASSES);
             database.embedded().forEach(this::addObject);
-            required.addIf(
-                    !database.replication().equals(Replication.NONE),
-                    ClusterFeature.LOGICAL_REPLICATION);
         }
         for (SchemaObjects objects : catalog.scopes().values()) {
-            required.addIf(DeclaredDomains.areNestedIn(objects), ClusterFeature.NESTED_DOMAINS);
-            required.addIf(Collations.occurIn(objects), ClusterFeature.COLLATIONS);
             objects.all().forEach(this::addObject);
-            objects.rights().values().forEach(rights -> addGrants(rights.grants()));
         }
-    }
-
-    private void addSettings(Map<String, String> settings) {
-        required.addIf(
-                settings.containsKey(TablePlacement.LEADER_ZONE), ClusterFeature.LEADER_ZONES);
     }
 
     private void addObject(CatalogObject object) {
-        ClusterFeature feature = object.catalogKind().feature();
-        if (feature != null) {
-            required.add(feature.since(), feature.description());
-        }
         switch (object) {
             case TableDescriptor table -> add(table);
             case ViewDescriptor view -> add(view);
-            case RoleDescriptor role -> add(role);
-            case Publication publication ->
-                    required.addIf(
-                            publication.includesGenerated(),
-                            ClusterFeature.PUBLISHED_GENERATED_COLUMNS);
             case CollationDescriptor collation -> add(collation.collation());
             case TypeDescriptor type -> add(type);
             case RoutineDescriptor routine -> add(routine);
@@ -118,8 +75,6 @@ public final class CatalogVersions {
     }
 
     private void add(@Nullable Collation collation) {
-        required.addIf(
-                collation != null && Collations.isExtended(collation), ClusterFeature.LOCALES);
         addLocale(Collation.localeOf(collation));
     }
 
@@ -129,26 +84,8 @@ public final class CatalogVersions {
 
     private void add(TableDescriptor table) {
         table.collations().forEach(this::add);
-        for (IndexDescriptor index : table.indexes()) {
-            required.addIf(index.nullsNotDistinct(), ClusterFeature.NULLS_NOT_DISTINCT);
-            required.addIf(!index.attributes().isEmpty(), ClusterFeature.INDEX_ATTRIBUTES);
-            required.addIf(
-                    index.attribute(IndexAttribute.BtreeClasses.class) != null,
-                    ClusterFeature.BTREE_CLASSES);
-            required.addIf(index.hasUnicodeClasses(), ClusterFeature.UNICODE_CLASSES);
-            required.addIf(index.hashBuckets() > 0, ClusterFeature.HASH_SHARDING);
-        }
-        required.addIf(!table.rowSecurity().equals(RowSecurity.NONE), ClusterFeature.ROW_SECURITY);
-        required.addIf(
-                !table.disabledForeignKeys().isEmpty(), ClusterFeature.DISABLED_FOREIGN_KEYS);
         required.addIf(table.rowsChangedIn() != 0, ClusterFeature.ROWS_CHANGED_WITH_SCHEMA);
         required.addIf(table.modifiersChecked(), ClusterFeature.CHECKED_MODIFIERS);
-        TablePlacement placement = table.placement();
-        required.addIf(
-                placement.colocate() != null || placement.colocationGroup() != null,
-                ClusterFeature.COLOCATION);
-        required.addIf(placement.leaderZone() != null, ClusterFeature.LEADER_ZONES);
-        required.addIf(!table.inheritance().equals(Inheritance.NONE), ClusterFeature.INHERITANCE);
         for (ColumnDescriptor column : table.columns()) {
             required.add(column.type());
             addConstants(column.defaultSql());
@@ -168,20 +105,6 @@ public final class CatalogVersions {
         }
     }
 
-    private void add(RoleDescriptor role) {
-        required.addIf(role.hasMembershipOptions(), ClusterFeature.MEMBERSHIP_OPTIONS);
-        role.defaultRights().forEach(each -> addGrants(each.grants()));
-    }
-
-    private void addGrants(@Nullable List<RightsDescriptor.Grant> grants) {
-        required.addIf(
-                grants != null
-                        && grants.stream()
-                                .anyMatch(each ->
-                                        each.rights().contains(RightsDescriptor.Right.MAINTAIN)),
-                ClusterFeature.MAINTAIN_PRIVILEGE);
-    }
-
     private void add(ViewDescriptor view) {
         add(view.asTable());
         addConstants(view.query().sql());
@@ -189,11 +112,6 @@ public final class CatalogVersions {
 
     private void add(TypeDescriptor type) {
         required.add(type.type());
-        required.addIf(
-                type instanceof TypeDescriptor.CompositeType composite
-                        && !composite.collations().isEmpty(),
-                ClusterFeature.LOCALES);
-        required.addIf(type instanceof TypeDescriptor.RangeType, ClusterFeature.USER_RANGES);
         if (type instanceof TypeDescriptor.DomainType domain) {
             add(domain.collation());
             addConstants(domain.defaultSql());
@@ -202,13 +120,10 @@ public final class CatalogVersions {
     }
 
     private void add(RoutineDescriptor routine) {
-
-        required.addIf(routine.hasBoundBody(), ClusterFeature.BOUND_BODIES);
         addType(routine.typeOid());
         routine.parameters().forEach(parameter -> addType(parameter.typeOid()));
         if (routine.body() instanceof RoutineDescriptor.Aggregation steps) {
             addType(steps.typeOid());
-            required.addIf(steps.sortOperator() != 0, ClusterFeature.USER_OPERATORS);
             for (long function :
                     List.of(
                             steps.transitionFunction(),

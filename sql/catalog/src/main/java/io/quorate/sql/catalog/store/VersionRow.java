@@ -3,7 +3,6 @@ package io.quorate.sql.catalog.store;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.version.ClusterFeature;
 import org.jspecify.annotations.Nullable;
 
 /// The value of [CatalogStore#VERSION_KEY].
@@ -22,7 +21,7 @@ record VersionRow(long schemaVersion, int clusterVersion) {
     ByteSlice encode() {
         ByteWriter out = new ByteWriter(Long.BYTES + 1);
         out.putLong(schemaVersion);
-        if (ClusterFeature.CATALOG_STAMP.isActiveAt(clusterVersion)) {
+        if (clusterVersion != 0) {
             out.putVarInt(clusterVersion);
         }
         return out.toSlice();

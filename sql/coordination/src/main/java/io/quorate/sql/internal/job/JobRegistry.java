@@ -8,7 +8,6 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -60,12 +59,12 @@ public final class JobRegistry {
         env.metrics().counter("quorate_sql_job_failures_total");
     }
 
-    /// The jobs of the nodes that answer within a second: the running ones first, then the newest first. During a rolling
-    /// upgrade, only those of this node.
+    /// The jobs of the nodes that answer within a second: the running ones first, then the newest first.
     public List<JobStatus> list() {
-        List<NodeId> asked = ClusterFeature.JOBS.isActive(env) ? nodes.get() : List.of(env.node());
         Collection<List<JobStatus>> lists =
-                new Broadcast<>(env, LIST, CALL_NANOS, _ -> listHere()).ask(asked, true).values();
+                new Broadcast<>(env, LIST, CALL_NANOS, _ -> listHere())
+                        .ask(nodes.get(), true)
+                        .values();
         Cancellation.check();
         return lists.stream()
                 .flatMap(List::stream)

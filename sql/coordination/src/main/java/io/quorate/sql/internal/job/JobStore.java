@@ -5,10 +5,8 @@ import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.tso.api.Timestamp;
@@ -25,8 +23,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Stores for how long scheduled work pauses after CANCEL JOB, under `jp`. It stores nothing before
-/// [ClusterFeature#JOBS]. Each row expires, so that work which is never due again leaves nothing behind.
+/// Stores for how long scheduled work pauses after CANCEL JOB, under `jp`. Each row expires,
+/// so that work which is never due again leaves nothing behind.
 final class JobStore {
     private static final KeyRange ROWS = KeyRange.prefix(ByteSlice.utf8("j"));
     private static final int ATTEMPTS_MAX = 5;
@@ -34,7 +32,6 @@ final class JobStore {
     private static final TransactionOptions OPTIONS =
             new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, false, false, 0);
 
-    private final Env env;
     private final NodeTransactions transactions;
 
     /// @param expiryMillis by the oracle's time
@@ -42,19 +39,11 @@ final class JobStore {
     /// @param content always empty
     record Row(long expiryMillis, @Fixed long owner, ByteSlice content) {}
 
-    JobStore(Env env, NodeTransactions transactions) {
-        this.env = env;
+    JobStore(NodeTransactions transactions) {
         this.transactions = transactions;
     }
 
-    boolean isActive() {
-        return ClusterFeature.JOBS.isActive(env);
-    }
-
     Duration pauseLeft(String key) {
-        if (!isActive()) {
-            return Duration.ZERO;
-        }
         return call(transaction -> {
             Row row = read(transaction, pauseKey(key));
             return Duration.ofMillis(
@@ -65,8 +54,7 @@ final class JobStore {
     }
 
     void pause(String key, Duration duration) {
-        if (isActive()) {
-            run(transaction -> {
+        run(transaction -> {
                 deleteExpired(transaction);
                 Row row =
                         new Row(
@@ -75,7 +63,6 @@ final class JobStore {
                                 ByteSlice.EMPTY);
                 transaction.statement().put(pauseKey(key), Codecs.encode(CODEC, row));
             });
-        }
     }
 
     private static void deleteExpired(InternalTransaction transaction) {

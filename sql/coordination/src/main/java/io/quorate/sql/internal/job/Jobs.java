@@ -38,7 +38,7 @@ public final class Jobs {
         this.env = env;
         this.regions = regions;
         this.locks = locks;
-        store = new JobStore(env, transactions);
+        store = new JobStore(transactions);
         registry = new JobRegistry(env, nodes);
         host = new TaskHost(env, Math.max(1, processors));
     }

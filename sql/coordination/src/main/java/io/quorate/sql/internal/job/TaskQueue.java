@@ -9,7 +9,6 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionLocation;
@@ -97,7 +96,7 @@ public final class TaskQueue {
         this.job = job;
     }
 
-    /// Adds a task. It runs on this node if its place is lost, and during a rolling upgrade.
+    /// Adds a task. It runs on this node if its place is lost.
     ///
     /// @param input asked when an attempt starts
     public <I, O> void submit(
@@ -156,7 +155,7 @@ public final class TaskQueue {
     }
 
     private void enqueue(Pending task, boolean isFirst) {
-        NodeId wanted = ClusterFeature.JOBS.isActive(env) ? task.place().get() : env.node();
+        NodeId wanted = task.place().get();
         Worker worker =
                 workers.computeIfAbsent(
                         isLost(wanted) ? env.node() : wanted,

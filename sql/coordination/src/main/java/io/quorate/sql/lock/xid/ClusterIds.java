@@ -10,7 +10,6 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.host.LockHost;
 import io.quorate.sql.lock.node.LockClient;
 import io.quorate.sql.lock.node.LockLease;
@@ -147,7 +146,6 @@ public final class ClusterIds {
 
     /// In ascending order.
     List<Long> runningAt(Timestamp snapshot) {
-        ClusterFeature.TRANSACTION_SNAPSHOTS.require(env);
         long since = env.clock().nanos();
         while (env.clock().nanos() - since < PATIENCE_NANOS) {
             switch (askHost(new Request.OfCluster(snapshot))) {

@@ -47,7 +47,6 @@ public final class IndexCollations {
             IndexDescriptor index,
             TableDescriptor table,
             DdlSession session) {
-        ColumnCollations.requireStorable(statement, session);
         List<ColumnDescriptor> columns = table.columnsOf(index);
         List<ColumnOrder> orders = new ArrayList<>();
         for (ColumnOrder order : index.orders()) {
@@ -210,8 +209,7 @@ public final class IndexCollations {
             IndexDescriptor index, TableDescriptor table, DdlSession session) {
         // Another session may inline a routine that this one calls.
         boolean usesClasses =
-                session.changes().allowsUnicodeClasses()
-                        && !index.hasUnicodeClasses()
+                !index.hasUnicodeClasses()
                         && table.columns().stream()
                                 .filter(column -> column.isHidden() && index.isAbout(column.id()))
                                 .map(column -> bound(column, table, session).value())

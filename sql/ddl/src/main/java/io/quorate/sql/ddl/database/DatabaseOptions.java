@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.database;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.part.DatabaseLocale;
@@ -91,13 +90,7 @@ final class DatabaseOptions {
                     .withHint(
                             "Use the same collation as in the template database, or use template0 as template.");
         }
-        if (session.changes().allowsLocales()) {
-            return locale;
-        }
-        if (locale.locale() != null) {
-            throw ClusterFeature.LOCALES.refusal("the locale of a database");
-        }
-        return DatabaseLocale.C;
+        return locale;
     }
 
     DatabaseDescriptor applyTo(DatabaseDescriptor database) {

@@ -75,7 +75,7 @@ public final class Extensions {
         }
         changes.put(extension);
         long owner = session.principal().oid();
-        if (owner != RoleDescriptor.SUPERUSER && changes.allowsExtensionOwners()) {
+        if (owner != RoleDescriptor.SUPERUSER) {
             changes.put(new RightsDescriptor(extension.oid(), owner, null));
         }
     }

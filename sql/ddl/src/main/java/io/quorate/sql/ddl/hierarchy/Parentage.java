@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.hierarchy;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -46,9 +45,6 @@ public final class Parentage {
     /// The parents that CREATE TABLE names, locked against other changes.
     public List<TableDescriptor> parentsOf(CreateTable statement, String schema) {
         TableStatement.PartitionOf of = statement.partitionOf();
-        if (!statement.inherits().isEmpty() && !changes.allowsInheritance()) {
-            throw ClusterFeature.INHERITANCE.refusal("INHERITS");
-        }
         if (!statement.inherits().isEmpty() && statement.partitionBy() != null) {
             throw new QuorateException(
                     ErrorCode.INVALID_OBJECT_DEFINITION,
@@ -131,7 +127,6 @@ public final class Parentage {
 
     private void join(
             TableDescriptor table, TableDescriptor parent, TableStatement.PartitionBound written) {
-
         List<TableDescriptor> siblings = changes.known().childrenOf(parent);
 
         Bound bound =
@@ -292,9 +287,6 @@ public final class Parentage {
     }
 
     public void inherit(TableDescriptor found, AlterAction.Inherit inherit) {
-        if (!changes.allowsInheritance()) {
-            throw ClusterFeature.INHERITANCE.refusal("INHERIT");
-        }
         if (found.inheritance().isPartition() || found.hasPartitionKey()) {
             throw ParentRules.wrongType(
                     "cannot change inheritance of %s"

@@ -52,7 +52,7 @@ public final class PartitionUpgrade {
 
     /// The tables of the session's database that are still in shared storage.
     public static List<TableDescriptor> pending(DdlSession session) {
-        if (!session.changes().allowsInheritance()) {
+        if (!session.changes().allows(ClusterFeature.INHERITANCE)) {
             throw ClusterFeature.INHERITANCE.refusal(COMMAND);
         }
         return session.changes().known().tables().stream()
@@ -65,7 +65,7 @@ public final class PartitionUpgrade {
         Relation stored = relation instanceof TablePart part ? part.table() : relation;
         if (stored instanceof TableDescriptor table
                 && table.partitioning() != null
-                && session.changes().allowsInheritance()) {
+                && session.changes().allows(ClusterFeature.INHERITANCE)) {
             new PartitionUpgrade(session).upgrade(table);
         }
     }

@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.policy;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
@@ -197,9 +196,6 @@ public final class PolicyChanges {
     }
 
     private TableDescriptor supported(TableDescriptor table, int position) {
-        if (!changes.allowsRowSecurity()) {
-            throw ClusterFeature.ROW_SECURITY.refusal();
-        }
         // It has no owner, and all roles of its session have all rights on it.
         if (changes.temporary().has(table)) {
             throw DdlErrors.unsupported("row-level security on a temporary table", position);
@@ -215,9 +211,6 @@ public final class PolicyChanges {
         if (relation instanceof SystemView) {
             throw Principal.refusal(
                     "permission denied: \"" + relation.name() + "\" is a system catalog");
-        }
-        if (relation.isSharedPartition() && !changes.allowsRowSecurity()) {
-            throw ClusterFeature.ROW_SECURITY.refusal();
         }
         if (!(relation instanceof TableDescriptor table) || table.query() != null) {
             throw new QuorateException(

@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.publication;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
@@ -281,9 +280,6 @@ public record PublicationChanges(DdlSession session) {
     }
 
     private void put(Publication publication) {
-        if (publication.includesGenerated()) {
-            session.changes().require(ClusterFeature.PUBLISHED_GENERATED_COLUMNS);
-        }
         for (Member member : publication.tables()) {
             TableDescriptor table = tableOf(member);
             boolean hasList = !member.columnIds().isEmpty();

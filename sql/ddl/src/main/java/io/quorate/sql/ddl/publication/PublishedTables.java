@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.publication;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -92,9 +91,6 @@ record PublishedTables(DdlSession session) {
         Set<Integer> columns = new TreeSet<>();
         for (Name name : written.columns()) {
             ColumnDescriptor column = column(name.text(), table);
-            if (column.isGenerated()) {
-                session.changes().require(ClusterFeature.PUBLISHED_GENERATED_COLUMNS);
-            }
             if (!columns.add(column.id())) {
                 throw new QuorateException(
                         ErrorCode.DUPLICATE_OBJECT,

@@ -1,8 +1,6 @@
 package io.quorate.sql.ddl.region;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.env.Env;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.internal.Colocation;
 import io.quorate.raftstore.internal.PlacementRules;
@@ -43,20 +41,10 @@ public final class CatalogPlacement {
     /// them, so that neighbours of one zone can share a region.
     private final NavigableMap<ByteSlice, String> zoneBorders = new TreeMap<>();
 
-    CatalogPlacement(Catalog catalog) {
-        this(catalog, catalog.schemas());
-    }
-
-    /// Without groups until the cluster version allows them.
-    public static CatalogPlacement inEffect(Catalog catalog, Env env) {
-        return new CatalogPlacement(
-                catalog, ClusterFeature.COLOCATION.isActive(env) ? catalog.schemas() : List.of());
-    }
-
-    private CatalogPlacement(Catalog catalog, List<Schema> databases) {
+    public CatalogPlacement(Catalog catalog) {
         clusterZone = catalog.settings().getOrDefault(TablePlacement.LEADER_ZONE, NO_ZONE);
         Map<Long, String> zones = new HashMap<>();
-        for (Schema schema : databases) {
+        for (Schema schema : catalog.schemas()) {
             DatabasePlacement database = new DatabasePlacement(schema);
             groups.addAll(database.groups());
             zones.putAll(database.zones());

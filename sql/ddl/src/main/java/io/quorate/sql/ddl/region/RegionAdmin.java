@@ -7,7 +7,6 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.Unpinned;
@@ -136,7 +135,7 @@ public final class RegionAdmin {
     }
 
     private CatalogPlacement placement(DdlSession session) {
-        return CatalogPlacement.inEffect(session.changes().known().catalog(), env);
+        return new CatalogPlacement(session.changes().known().catalog());
     }
 
     /// Makes a region begin at each bucket of the table's hash-sharded indexes.
@@ -255,7 +254,6 @@ public final class RegionAdmin {
         if (node != null) {
             carryOut(moves, session);
         } else {
-            ClusterFeature.LEADER_UNPINNING.require(env);
             moves.forEach(this::ask);
         }
     }

@@ -71,7 +71,7 @@ public final class RegionListing {
                 borders.add(region.range().start());
             }
         }
-        CatalogPlacement placement = CatalogPlacement.inEffect(schema.catalog(), env);
+        CatalogPlacement placement = new CatalogPlacement(schema.catalog());
         RegionSlices slices =
                 of != null && of.stored() instanceof TableDescriptor table
                         ? RegionSlices.read(

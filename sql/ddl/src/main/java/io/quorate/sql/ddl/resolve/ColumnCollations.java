@@ -1,8 +1,6 @@
 package io.quorate.sql.ddl.resolve;
 
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.CollationDescriptor;
-import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -20,12 +18,10 @@ import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.Derivation;
 import io.quorate.sql.type.collation.IcuLocale;
 import java.util.LinkedHashSet;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The collations that descriptors record. Below cluster version 3 they record none: `"C"`, `"POSIX"` and `"default"`
-/// are dropped, since they change no order, and the others are refused.
+/// The collations that descriptors record.
 public final class ColumnCollations {
     private ColumnCollations() {}
 
@@ -45,35 +41,17 @@ public final class ColumnCollations {
 
     /// Of a COLLATE clause; null if there is nothing to record.
     public static @Nullable Collation named(
-            QualifiedName written, SqlType type, DdlSession session) {
-        Collation collation =
-                CollationNames.resolveFor(
+            @Nullable QualifiedName written, SqlType type, DdlSession session) {
+        return written == null
+                ? null
+                : CollationNames.resolveFor(
                         type, written, session.changes().known(), session.searchPath());
-        if (session.changes().allowsCollations()) {
-            return collation;
-        }
-        requireOlder(written);
-        return null;
     }
 
     /// Of a column that holds the values of an expression; null for the default, and where none is determined.
     public static @Nullable Collation derived(
             Derivation derivation, SqlType type, DdlSession session) {
-        return Collation.appliesTo(type) && session.changes().allowsCollations()
-                ? derivation.result()
-                : null;
-    }
-
-    /// What an attribute of a composite type records; null for nothing. Below cluster version 4 that is only a collation
-    /// which changes its order, so that the catalog refuses the type.
-    public static @Nullable Collation ofAttribute(
-            @Nullable QualifiedName written, SqlType type, long domain, DdlSession session) {
-        Collation own = written == null ? null : named(written, type, session);
-        Collation ofDomain = DeclaredDomains.collationOf(domain, session.changes().known());
-        return session.changes().allowsLocales()
-                        || !Objects.equals(Collation.localeOf(own), Collation.localeOf(ofDomain))
-                ? own
-                : null;
+        return Collation.appliesTo(type) ? derivation.result() : null;
     }
 
     /// The locale by which values sort; null for the order of code points.
@@ -99,10 +77,8 @@ public final class ColumnCollations {
         }
     }
 
-    /// Refuses a statement with a COLLATE clause that older nodes could not bind.
-    ///
-    /// @return the predefined collations of cluster version 4 that it names
-    public static Set<Collation> requireStorable(Node statement, DdlSession session) {
+    /// The predefined [extended][Collations#isExtended] collations that a statement names.
+    public static Set<Collation> extendedIn(Node statement, DdlSession session) {
         Set<Collation> seen = new LinkedHashSet<>();
         Trees.walk(
                 statement,
@@ -111,20 +87,13 @@ public final class ColumnCollations {
                     if (name == null) {
                         return;
                     }
-                    if (!session.changes().allowsCollations()) {
-                        requireOlder(name);
-                    }
                     CollationDescriptor found =
                             CollationNames.find(
                                     name, session.changes().known(), session.searchPath());
                     if (found != null
                             && found.isPredefined()
-                            && Collations.isExtended(found.collation())
-                            && seen.add(found.collation())) {
-                        if (!session.changes().allowsLocales()) {
-                            throw ClusterFeature.LOCALES.refusal(
-                                    "collation \"" + found.name() + "\"");
-                        }
+                            && Collations.isExtended(found.collation())) {
+                        seen.add(found.collation());
                     }
                 });
         return seen;
@@ -140,11 +109,5 @@ public final class ColumnCollations {
             case ObjectStatement.CreateDomain domain -> domain.collation();
             default -> null;
         };
-    }
-
-    private static void requireOlder(QualifiedName written) {
-        if (!Collations.isOlderName(written.last())) {
-            throw ClusterFeature.COLLATIONS.refusal();
-        }
     }
 }

@@ -14,10 +14,8 @@ import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TypeName;
-import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.tso.api.ClusterMeta;
@@ -78,8 +76,7 @@ public final class UserTypes {
                 domains.add(new TypeDescriptor.FieldDomain(fields.size() + 1, domain));
             }
             SqlType type = TypeResolver.resolve(attribute.type(), schema, session.searchPath());
-            Collation collation =
-                    ColumnCollations.ofAttribute(attribute.collation(), type, domain, session);
+            Collation collation = ColumnCollations.named(attribute.collation(), type, session);
             if (collation != null) {
                 collations.add(new TypeDescriptor.FieldCollation(fields.size() + 1, collation));
             }
@@ -103,25 +100,9 @@ public final class UserTypes {
                         collations));
     }
 
-    /// The declared oid of an attribute, or of what a domain is over. Throws if older nodes could not read it.
+    /// The declared oid of an attribute, or of what a domain is over.
     public static long nestedDomain(TypeName written, DdlSession session) {
-        SchemaTransaction changes = session.changes();
-        long domain = TypeResolver.declaredOid(written, changes.known(), session.searchPath());
-        if (domain != 0) {
-            changes.requireNestedDomains();
-        }
-        return domain;
-    }
-
-    /// Throws if the statement names an array of a domain that older nodes could not read.
-    public static void requireDomainArrays(Statement statement, DdlSession session) {
-        Trees.walk(
-                statement,
-                node -> {
-                    if (node instanceof TypeName type && type.isArray()) {
-                        nestedDomain(type, session);
-                    }
-                });
+        return TypeResolver.declaredOid(written, session.changes().known(), session.searchPath());
     }
 
     public static String free(QualifiedName name, String schemaName, Schema schema) {

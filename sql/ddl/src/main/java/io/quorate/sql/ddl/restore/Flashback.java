@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.restore;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -48,11 +47,6 @@ public final class Flashback {
     public String run(UtilityStatement.Flashback statement, @Nullable Timestamp at) {
         ObjectKind kind = statement.kind();
         String tag = "FLASHBACK " + kind.sql();
-        ClusterFeature feature =
-                kind == ObjectKind.TABLE
-                        ? ClusterFeature.DESTROYED_STORAGE
-                        : ClusterFeature.SCHEMA_RESTORES;
-        feature.require(history.schemas().env(), tag);
         CrossDatabaseNames.refuseIn(statement, changes.known());
         List<QualifiedName> names = statement.names();
         for (QualifiedName name : names) {

@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.restore;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
@@ -36,6 +35,9 @@ import java.util.function.LongPredicate;
 /// Replaces the rows of live tables by those that they had. The tables keep their present definitions, so the old rows are
 /// converted, indexed and checked as by an ALTER TABLE that rewrites them. No trigger fires.
 final class RowRewind {
+    /// The first cluster version that logs the columns which a USING clause converts.
+    private static final int USING_RECORDED_SINCE = 4;
+
     private final History history;
     private final DdlSession session;
     private final SchemaTransaction changes;
@@ -191,8 +193,7 @@ final class RowRewind {
             }
         }
         if (table.primary().storage() != old.primary().storage()
-                && !ClusterFeature.TRANSFORMED_COLUMNS.isActiveAt(
-                        CatalogStore.clusterVersion(past.reader()))) {
+                && CatalogStore.clusterVersion(past.reader()) < USING_RECORDED_SINCE) {
             session.warn(
                     "01000",
                     "table \"%s\" was rewritten or truncated since; a USING clause from before the upgrade is not applied to the restored rows"

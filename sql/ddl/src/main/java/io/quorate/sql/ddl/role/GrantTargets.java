@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.role;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -52,9 +51,7 @@ final class GrantTargets {
 
     /// What ALL PRIVILEGES means in a statement. In a dump of PostgreSQL 17 or later it includes MAINTAIN.
     static Set<Right> all(GrantRights statement, Kind kind, DdlSession session) {
-        return statement.revoke()
-                        || (session.restoresNewerDump()
-                                && session.changes().allows(ClusterFeature.MAINTAIN_PRIVILEGE))
+        return statement.revoke() || session.restoresNewerDump()
                 ? kind.validRights()
                 : kind.rights();
     }

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.role;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -37,7 +36,7 @@ final class Memberships {
 
     /// Null unless GRANTED BY names a role for which the session may act. The statement is then about the grants of all grantors.
     private static @Nullable Long grantor(@Nullable Name name, DdlSession session) {
-        if (name != null && session.changes().allows(ClusterFeature.MEMBERSHIP_OPTIONS)) {
+        if (name != null) {
             long grantor = Roles.resolve(name, session).oid();
             if (session.principal().hasPrivilegesOf(grantor)) {
                 return grantor;
@@ -95,13 +94,7 @@ final class Memberships {
     }
 
     private static void checkPredefined(RoleDescriptor group, DdlSession session) {
-        boolean hasNoEffect = RoleDirectory.WITHOUT_EFFECT.contains(group);
-        if (hasNoEffect
-                || group.oid() == RoleDirectory.CHECKPOINT
-                || group.oid() == RoleDirectory.MAINTAIN) {
-            session.changes().require(ClusterFeature.PREDEFINED_ROLES);
-        }
-        if (hasNoEffect) {
+        if (RoleDirectory.WITHOUT_EFFECT.contains(group)) {
             session.notice("01000", "membership in role \"" + group.name() + "\" has no effect");
         }
     }

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.role;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -102,7 +101,6 @@ public final class Roles {
 
     /// The role of COMMENT ON ROLE; throws unless the session may comment on it.
     public static RoleDescriptor commented(String name, DdlSession session) {
-        session.changes().require(ClusterFeature.ROLE_COMMENTS);
         RoleDescriptor role = changeable(new Name(name, 0), session);
         Principal actor = session.principal();
         require(actor.isSuperuser() || !role.has(Attribute.SUPERUSER), "must be superuser");

@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.routine;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.bind.routine.RoutineLookup;
@@ -118,9 +117,6 @@ public final class RoutineChanges {
     }
 
     private String schemaFor(QualifiedName name) {
-        if (!ClusterFeature.ROUTINES.isActiveAt(session.clusterVersion())) {
-            throw ClusterFeature.ROUTINES.refusal();
-        }
         changes.known().refuseOtherDatabase(name.parts());
         privileges.requireCreate(Persistence.PERMANENT, name);
         return creationSchema.apply(name);

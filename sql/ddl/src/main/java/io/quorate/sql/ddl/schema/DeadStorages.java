@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.schema;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Catalog;
@@ -111,8 +110,7 @@ public final class DeadStorages implements Graveyard {
 
     /// Fails if a schema change has adopted storage since the reader's snapshot.
     private void recordDecision(Timestamp safePoint, InternalTransaction reader) {
-        if (!ClusterFeature.DESTROYED_STORAGE.isActive(schemas.env())
-                || !safePoint.isAfter(DestroyedStorage.read(reader))) {
+        if (!safePoint.isAfter(DestroyedStorage.read(reader))) {
             return;
         }
         InternalTransaction writer = schemas.beginOptimistic();

@@ -12,7 +12,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
 import io.quorate.common.internal.Periodic;
 import io.quorate.common.internal.Periodic.Option;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
@@ -56,10 +55,7 @@ public final class SchemaManager {
 
     private static final int LEASE_TRIES = 3;
 
-    static final Service<Long, Boolean> CHANGED =
-            new Service<>("schema-changed", Codecs.of(Long.class), Codecs.of(Boolean.class));
-
-    private static final Service<Long, Boolean> CHANGED_DELEGATING =
+    private static final Service<Long, Boolean> CHANGED =
             new Service<>(
                     "schema-changed-delegating", Codecs.of(Long.class), Codecs.of(Boolean.class));
 
@@ -98,7 +94,6 @@ public final class SchemaManager {
     /// Serves the other nodes' announcements and keeps the lease alive from now on.
     public void start() {
         env.network().serve(CHANGED, (_, version) -> learn(version));
-        env.network().serve(CHANGED_DELEGATING, (_, version) -> learnDelegating(version));
         renewal.start(RENEW_NANOS, this::renewOrReload);
     }
 
@@ -297,32 +292,18 @@ public final class SchemaManager {
 
     /// @param answer whether the node leaves the transfer of its leases to this one; completed already if it is too late
     private void tell(NodeId node, long version, Promise<Boolean> answer) {
-        boolean delegates = ClusterFeature.LEASE_DELEGATION.isActive(env);
         boolean isLeftHere =
-                env.network()
-                                        .call(
-                                                node,
-                                                delegates ? CHANGED_DELEGATING : CHANGED,
-                                                version,
-                                                CALL_NANOS)
+                env.network().call(node, CHANGED, version, CALL_NANOS)
                                 instanceof CallResult.Answered<Boolean>(Boolean hasGivenUp)
-                        && hasGivenUp
-                        && delegates;
+                        && hasGivenUp;
         answer.complete(isLeftHere);
         if (isLeftHere && !Boolean.TRUE.equals(answer.peek())) {
             leases.transfer(List.of(node), version);
         }
     }
 
-    /// Loads `version` unless this node has it; false if that failed.
+    /// Loads `version` unless this node has it. The caller is to transfer this node's leases if the answer is true.
     private boolean learn(long version) {
-        boolean isLoaded = load(version);
-        leases.transferOld();
-        return isLoaded;
-    }
-
-    /// As [#learn], but the caller is to transfer this node's leases if the answer is true.
-    private boolean learnDelegating(long version) {
         return load(version) && leases.giveUpBelow(version);
     }
 

@@ -25,9 +25,7 @@ import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.RightsDescriptor;
-import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.store.CatalogVersions;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.load.KeySink;
@@ -122,7 +120,6 @@ public final class SchemaTransaction {
             TemporaryObjects temporary,
             Supplier<@Nullable SchemaPin> writes,
             Reservation memory) {
-
         this.manager = manager;
         this.publisher = publisher;
         this.locks = publisher.locks();
@@ -449,18 +446,12 @@ public final class SchemaTransaction {
     /// As [#takeOver], for changes that leave columns, rows and existing indexes alone. Locking clauses and the checks of
     /// foreign keys go on.
     public void blockWrites(Collection<TableDescriptor> tables) {
-        takeOver(tables, modeAgainstWrites(), true);
-    }
-
-    private TableLockMode modeAgainstWrites() {
-        return ClusterFeature.KEY_CHECKS_ON_BLOCKED_TABLES.isActive(manager.env())
-                ? TableLockMode.SHARE_ROW_EXCLUSIVE
-                : TableLockMode.EXCLUSIVE;
+        takeOver(tables, TableLockMode.SHARE_ROW_EXCLUSIVE, true);
     }
 
     /// Takes only the locks of [#blockWrites], for tables that may stay as they are.
     public void lockAgainstWrites(Collection<TableDescriptor> tables) {
-        lockCurrent(committed(tables), modeAgainstWrites());
+        lockCurrent(committed(tables), TableLockMode.SHARE_ROW_EXCLUSIVE);
     }
 
     /// Takes only the lock of [#takeOver], for a table or view that may stay as it is.
@@ -528,66 +519,12 @@ public final class SchemaTransaction {
                 !parent.isPartitioned());
     }
 
-    /// Throws 0A000 if some node does not know the kind.
-    public void requireStorable(CatalogKind kind) {
-        if (kind.feature() != null) {
-            kind.feature().require(manager.env());
-        }
-    }
-
-    public void requireNestedDomains() {
-        ClusterFeature.NESTED_DOMAINS.require(manager.env());
-    }
-
     public void requireKnownEverywhere(AvailableExtension extension) {
         CatalogVersions.check(extension, manager.env().clusterVersion());
     }
 
     public boolean allows(ClusterFeature feature) {
         return feature.isActive(manager.env());
-    }
-
-    /// Throws 0A000 unless every node understands the feature.
-    public void require(ClusterFeature feature) {
-        feature.require(manager.env());
-    }
-
-    public void requireNullsNotDistinct() {
-        ClusterFeature.NULLS_NOT_DISTINCT.require(manager.env());
-    }
-
-    public void requireGistClasses() {
-        ClusterFeature.GIST_CLASSES.require(manager.env());
-    }
-
-    public void requireIndexAttributes() {
-        ClusterFeature.INDEX_ATTRIBUTES.require(manager.env());
-    }
-
-    public boolean allowsUnicodeClasses() {
-        return ClusterFeature.UNICODE_CLASSES.isActive(manager.env());
-    }
-
-    public boolean allowsExtensionOwners() {
-        return ClusterFeature.EXTENSION_OWNERS.isActive(manager.env());
-    }
-
-    public boolean allowsCollations() {
-        return ClusterFeature.COLLATIONS.isActive(manager.env());
-    }
-
-    public boolean allowsLocales() {
-        return ClusterFeature.LOCALES.isActive(manager.env());
-    }
-
-    /// Whether descriptors may have an [Inheritance].
-    public boolean allowsInheritance() {
-        return ClusterFeature.INHERITANCE.isActive(manager.env());
-    }
-
-    /// Whether descriptors may have [RowSecurity].
-    public boolean allowsRowSecurity() {
-        return ClusterFeature.ROW_SECURITY.isActive(manager.env());
     }
 
     /// As [#takeOver], for tables whose rows do not matter any more.
@@ -799,7 +736,6 @@ public final class SchemaTransaction {
     }
 
     public void put(RightsDescriptor rights) {
-        CatalogVersions.check(rights, manager.env().clusterVersion());
         boolean isOfDatabase = catalog().database(rights.object()) != null;
         changeIn(
                 isOfDatabase ? Catalog.SHARED : temporary.database(),
@@ -808,7 +744,6 @@ public final class SchemaTransaction {
 
     public void put(Replication replication) {
         if (!replication.equals(known().replication())) {
-            ClusterFeature.LOGICAL_REPLICATION.require(manager.env());
             put(known().database().with(replication));
         }
     }
@@ -913,10 +848,7 @@ public final class SchemaTransaction {
                 storageChanges.markChangedRows(overlay, locks);
             }
             publisher.awaitEveryoneAt(overlay.base().version());
-            if (ClusterFeature.DESTROYED_STORAGE.isActive(manager.env())) {
-                storageChanges.beforeCommit(
-                        overlay.base(), overlay.working(), transaction, reader, manager.env());
-            }
+            storageChanges.beforeCommit(overlay.base(), overlay.working(), transaction, reader);
             result =
                     overlay.writeTo(
                             transaction,

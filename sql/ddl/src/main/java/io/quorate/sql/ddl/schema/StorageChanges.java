@@ -1,10 +1,8 @@
 package io.quorate.sql.ddl.schema;
 
-import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.PersistentTreeMap.Change;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -121,8 +119,7 @@ public final class StorageChanges {
             Catalog before,
             Catalog after,
             InternalTransaction transaction,
-            InternalTransaction reader,
-            Env env) {
+            InternalTransaction reader) {
         Timestamp readAt = reader.statement().readTimestamp();
         if (adoptedSince != null) {
             Timestamp destroyed = DestroyedStorage.read(reader);
@@ -145,9 +142,7 @@ public final class StorageChanges {
                 }
             }
             TableDescriptor now = change.after();
-            if (now != null
-                    && !transformedColumns(now).isEmpty()
-                    && ClusterFeature.TRANSFORMED_COLUMNS.isActive(env)) {
+            if (now != null && !transformedColumns(now).isEmpty()) {
                 entries.add(
                         new RemovalLog.Entry(
                                 RemovalLog.Kind.TRANSFORMED,
@@ -158,9 +153,7 @@ public final class StorageChanges {
                                 transformedColumns(now)));
             }
         }
-        if (ClusterFeature.SCHEMA_RESTORES.isActive(env)) {
-            entries.addAll(droppedContainers(before, after));
-        }
+        entries.addAll(droppedContainers(before, after));
         if (!entries.isEmpty()) {
             RemovalLog.append(transaction, entries, readAt);
         }

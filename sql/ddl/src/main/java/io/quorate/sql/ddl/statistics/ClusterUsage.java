@@ -10,7 +10,6 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Periodic;
 import io.quorate.common.internal.Periodic.Option;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.catalog.statistics.UsageTally;
@@ -118,13 +117,10 @@ public final class ClusterUsage {
         counters.addUnanalyzed(table, rows, schemas.catalog());
     }
 
-    /// By table, the rows that have changed since it was analyzed, on the nodes that answer. During a rolling upgrade each
-    /// node goes by its own.
+    /// By table, the rows that have changed since it was analyzed, on the nodes that answer.
     SortedMap<Long, Long> changedRows(Catalog catalog) {
         SortedMap<Long, Long> sums = new TreeMap<>();
-        for (Reply reply :
-                ask(isActive() ? nodes.get() : List.of(env.node()), Request.LIST_CHANGES)
-                        .values()) {
+        for (Reply reply : ask(nodes.get(), Request.LIST_CHANGES).values()) {
             for (NodeUsage.Changes changes : reply.changes()) {
                 if (changes.analyzedMillis()
                         == NodeUsage.analyzedMillis(catalog.table(changes.table()))) {
@@ -139,22 +135,14 @@ public final class ClusterUsage {
     ///
     /// @param onUnsaved takes each node whose latest counts are missing
     UsageTotals read(long scope, UsageTally own, Consumer<NodeId> onUnsaved) {
-        if (!isActive()) {
-            return UsageTotals.UNKNOWN;
-        }
         saveAll(Request.SAVE, onUnsaved);
         return store.read(scope, own);
     }
 
     /// @param onUnsaved takes each node that may still add older counts
     void reset(long database, Predicate<UsageCounter> which, Consumer<NodeId> onUnsaved) {
-        ClusterFeature.USAGE_COUNTERS.require(env);
         saveAll(Request.SAVE_FOR_RESET, onUnsaved);
         store.reset(database, which);
-    }
-
-    private boolean isActive() {
-        return ClusterFeature.USAGE_COUNTERS.isActive(env);
     }
 
     private void saveAll(Request request, Consumer<NodeId> onUnsaved) {
@@ -187,11 +175,10 @@ public final class ClusterUsage {
 
     private void saveIfDue() {
         tick++;
-        if (tick % TICKS_PER_SAVE == 0
-                || (isActive() && (hasFailed() || counters.hasUnsavedFirstUse()))) {
+        if (tick % TICKS_PER_SAVE == 0 || hasFailed() || counters.hasUnsavedFirstUse()) {
             save().awaitUnlessCancelled();
         }
-        if (tick % TICKS_PER_SWEEP == 0 && isActive() && isLockHost.getAsBoolean()) {
+        if (tick % TICKS_PER_SWEEP == 0 && isLockHost.getAsBoolean()) {
             attempt(() -> store.removeDropped(schemas::reload));
         }
     }
@@ -233,9 +220,6 @@ public final class ClusterUsage {
             return true;
         }
         counters.removeDropped(catalog);
-        if (!isActive()) {
-            return false;
-        }
         saveBatches();
         List<Count> counts = counters.takeUnsaved();
         // Only a catalog from after the counts has all their tables.

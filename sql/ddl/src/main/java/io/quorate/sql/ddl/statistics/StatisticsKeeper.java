@@ -5,7 +5,6 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
@@ -76,7 +75,6 @@ public final class StatisticsKeeper implements JobSource {
     }
 
     public void start() {
-
         jobs.schedule(this);
     }
 
@@ -210,13 +208,11 @@ public final class StatisticsKeeper implements JobSource {
         return INTERVAL;
     }
 
-    /// During a rolling upgrade each node goes by its own counts.
     @Override
     public List<Due> due() {
         Catalog catalog = schemas.leases().current();
-        boolean isShared = ClusterFeature.JOBS.isActive(env);
         List<Due> due = new ArrayList<>();
-        if (catalog != null && (!isShared || isLockHost.getAsBoolean())) {
+        if (catalog != null && isLockHost.getAsBoolean()) {
             usage.changedRows(catalog)
                     .forEach((oid, rows) -> {
                         TableDescriptor table = catalog.table(oid);

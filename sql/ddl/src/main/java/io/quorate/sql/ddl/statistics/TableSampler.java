@@ -6,7 +6,6 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionLocation;
@@ -83,10 +82,7 @@ public final class TableSampler {
     public TableSample sample(
             Job job, Fragment fragment, KeyRange range, InternalTransaction transaction) {
         job.report(PHASE, 0, 0);
-        List<Part> parts =
-                !ClusterFeature.JOBS.isActive(env) || hasWritesIn(range, transaction)
-                        ? List.of()
-                        : partsOf(range);
+        List<Part> parts = hasWritesIn(range, transaction) ? List.of() : partsOf(range);
         long bytes = parts.stream().mapToLong(Part::bytes).sum();
         if (bytes > limits.wholeBytesMax()) {
             TableSample sample =

@@ -4,7 +4,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
-import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.Subscription;
@@ -105,7 +104,6 @@ public record SubscriptionChanges(
 
     private Subscription requireRoom(Subscription created) {
         SchemaTransaction changes = session.changes();
-        changes.requireStorable(CatalogKind.SUBSCRIPTION);
         refuseTaken(created.name(), changes.known());
         if (changes.catalog().scopes().values().stream()
                         .mapToInt(each -> Subscription.allIn(each).size())

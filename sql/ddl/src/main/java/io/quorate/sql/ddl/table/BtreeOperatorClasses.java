@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.table;
 
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
@@ -47,9 +46,7 @@ final class BtreeOperatorClasses {
         for (IndexElement element : statement.elements()) {
             classes.add(classOf(element, keys.get(classes.size()).type(), session));
         }
-        return session.changes().allows(ClusterFeature.BTREE_CLASSES)
-                ? index.withBtreeClasses(classes)
-                : index;
+        return index.withBtreeClasses(classes);
     }
 
     /// Drops the recorded classes that do not accept the types that the table's columns have now.

@@ -41,7 +41,6 @@ public final class ExclusionChanges {
 
     /// Builds the index and checks the existing rows, while writes to the table are blocked.
     public void add(Constraint.Exclude written, TableDescriptor found) {
-        changes.requireIndexAttributes();
         HashSharding.refuse(written.storage(), "an exclusion constraint");
         if (found.hasPartitionKey()) {
             throw new QuorateException(

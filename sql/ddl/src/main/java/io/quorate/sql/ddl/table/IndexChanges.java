@@ -430,9 +430,6 @@ public final class IndexChanges {
     }
 
     private static void refuseUnsupported(CreateIndex statement, DdlSession session) {
-        if (statement.nullsNotDistinct()) {
-            session.changes().requireNullsNotDistinct();
-        }
         switch (statement.method()) {
             case "btree" -> {
                 // It has every clause.

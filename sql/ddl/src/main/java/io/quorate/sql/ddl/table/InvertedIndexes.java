@@ -26,13 +26,10 @@ import io.quorate.sql.type.cast.Casts;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /// What `USING gin` and `USING gist` add to an index: the choice and the checks of its operator classes.
 public final class InvertedIndexes {
     private static final int COLUMNS_MAX = 32;
-    private static final Set<String> GIST_CLASSES_OF_VERSION_3 =
-            Set.of("tsvector_ops", "gist_trgm_ops", "gist_hstore_ops");
 
     private InvertedIndexes() {}
 
@@ -80,14 +77,13 @@ public final class InvertedIndexes {
                     written == null
                             ? defaultClass(method, type, session.changes().known())
                             : named(method, written, session);
-            requireAccepts(chosen, type, session.changes());
+            requireAccepts(chosen, type);
             classes.add(
                     new ColumnClass(
                             chosen.name(),
                             IndexOptions.ofClass(chosen, element.operatorClassOptions())));
         }
         List<String> options = IndexOptions.ofIndex(method, statement.storage());
-        session.changes().requireIndexAttributes();
         if (method.equals(OperatorClass.GIST)) {
             session.notice(
                     "01000", "access method \"gist\" builds an inverted index, as \"gin\" does");
@@ -118,7 +114,7 @@ public final class InvertedIndexes {
                 chosen = defaultClass(inverted.method(), type, schema);
                 classes.set(i, new ColumnClass(chosen.name(), List.of()));
             }
-            requireAccepts(chosen, type, changes);
+            requireAccepts(chosen, type);
         }
         return index.with(
                 new IndexAttribute.Inverted(inverted.method(), classes, inverted.options()));
@@ -157,12 +153,7 @@ public final class InvertedIndexes {
                         .formatted(String.join(".", name.parts()), method));
     }
 
-    private static void requireAccepts(
-            OperatorClass chosen, SqlType type, SchemaTransaction changes) {
-        if (chosen.method().equals(OperatorClass.GIST)
-                && !GIST_CLASSES_OF_VERSION_3.contains(chosen.name())) {
-            changes.requireGistClasses();
-        }
+    private static void requireAccepts(OperatorClass chosen, SqlType type) {
         if (!Casts.isBinaryCoercible(type, chosen.inputType())) {
             throw new QuorateException(
                     ErrorCode.DATATYPE_MISMATCH,

@@ -452,16 +452,7 @@ public final class TableBuilder {
     }
 
     private void check(Constraint.Check check) {
-        if (check.noInherit()) {
-            requireInheritance();
-        }
         checks.add(new PendingCheck(check.name(), check.condition(), check.noInherit()));
-    }
-
-    private void requireInheritance() {
-        if (!session.changes().allowsInheritance()) {
-            throw ClusterFeature.INHERITANCE.refusal("NO INHERIT");
-        }
     }
 
     /// The table with the marks of the checks that [#buildChecks] has made.
@@ -783,9 +774,6 @@ public final class TableBuilder {
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "cannot use an existing index in CREATE TABLE")
                     .withPosition(key.position());
-        }
-        if (key.nullsNotDistinct()) {
-            session.changes().requireNullsNotDistinct();
         }
         refuseDeferredPrimary(key);
         StorageHints.accept(HashSharding.others(key.storage()), key.tablespace(), session);

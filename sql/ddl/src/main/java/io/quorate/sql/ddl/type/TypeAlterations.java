@@ -99,11 +99,8 @@ public final class TypeAlterations {
                         type.withDomain(next, domain)
                                 .withCollation(
                                         next,
-                                        ColumnCollations.ofAttribute(
-                                                add.attribute().collation(),
-                                                added,
-                                                domain,
-                                                session));
+                                        ColumnCollations.named(
+                                                add.attribute().collation(), added, session));
                 fields.add(new SqlType.Field(next++, add.attribute().name().text(), added));
             }
             case AttributeAction.Drop drop -> {

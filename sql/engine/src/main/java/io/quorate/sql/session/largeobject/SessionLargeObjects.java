@@ -4,7 +4,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.function.LargeObjectCalls;
@@ -73,7 +72,6 @@ public final class SessionLargeObjects {
 
         @Override
         public long create(long wanted, ByteSlice content) {
-            ClusterFeature.LARGE_OBJECTS.require(services.env());
             return change(() -> {
                 long owner = session.principal().oid();
                 RoleLocks.keep(

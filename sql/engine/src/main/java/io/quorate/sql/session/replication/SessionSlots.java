@@ -2,7 +2,6 @@ package io.quorate.sql.session.replication;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Publication;
@@ -70,7 +69,6 @@ public final class SessionSlots implements AutoCloseable {
     /// consistent point: it streams exactly the commits that the snapshot there does not see.
     Slot create(String name, String plugin, boolean isTemporary) {
         requirePrivilege();
-        ClusterFeature.LOGICAL_REPLICATION.require(services.env());
         checkName(name);
         if (!plugin.equals(Slot.PLUGIN)) {
             throw new QuorateException(
@@ -225,19 +223,14 @@ public final class SessionSlots implements AutoCloseable {
 
     /// Returns the position that is confirmed now.
     long confirm(Slot slot, long confirmed, long sent, SlotStatistics report) {
-        boolean counts = ClusterFeature.REPLICATION_STATISTICS.isActive(services.env());
         return store.update(
                         slot,
-                        stored ->
-                                (counts ? stored.plus(report) : stored)
-                                        .requireValid()
-                                        .advanced(confirmed, sent))
+                        stored -> stored.plus(report).requireValid().advanced(confirmed, sent))
                 .confirmed();
     }
 
     /// See [CapturedChanges#emit]. Any role may do this.
     long emit(Entry.Message message) {
-        ClusterFeature.LOGICAL_MESSAGES.require(services.env());
         CapturedChanges captured = session.transactions().captured();
         if (!message.isTransactional()) {
             return effects.emitOnce(message, () -> captured.emit(message));

@@ -1,7 +1,5 @@
 package io.quorate.sql.session.setting;
 
-import io.quorate.common.codec.VersionRange;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
 import java.util.Locale;
@@ -11,26 +9,20 @@ import java.util.Locale;
 public final class SettingVersions {
     private SettingVersions() {}
 
-    /// Throws 0A000 if the name or the value needs a later cluster version.
-    public static void check(String name, String value, int clusterVersion) {
+    /// Throws 0A000 if the setting needs a later cluster version.
+    public static void check(String name, int clusterVersion) {
         RequiredVersion.check(
                 clusterVersion,
                 required ->
                         required.add(
-                                since(name.toLowerCase(Locale.ROOT), value),
+                                since(name.toLowerCase(Locale.ROOT)),
                                 "a default for \"" + name + "\""));
     }
 
-    private static int since(String name, String value) {
-        if (name.equals("session_replication_role") && !value.equalsIgnoreCase("origin")) {
-            return ClusterFeature.REPLICATION_ROLES.since();
-        }
-        if (name.equals("synchronous_commit") && !value.equals("on")) {
-            return ClusterFeature.COMMIT_LEVELS.since();
-        }
+    private static int since(String name) {
         // Every release accepts any name with a dot, and the two that choose a role.
         return name.contains(".") || SessionRoles.isRoleSetting(name)
-                ? VersionRange.SUPPORTED.oldest()
+                ? 0
                 : BuiltIn.SETTING.since(name);
     }
 }

@@ -1,7 +1,6 @@
 package io.quorate.sql.session.utility;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.internal.maintenance.Compaction;
 import io.quorate.region.internal.maintenance.ReplicaCheck;
@@ -38,7 +37,7 @@ final class MaintenanceStatements {
     }
 
     UtilityResult checkReplicas(UtilityStatement.CheckReplicas statement) {
-        List<KeyRange> ranges = rangesOf(statement.table(), "ADMIN CHECK REPLICAS");
+        List<KeyRange> ranges = rangesOf(statement.table());
         List<@Nullable Object[]> rows = new ArrayList<>();
         for (ReplicaCheck.Result result :
                 new ReplicaCheck(services.env(), false).run(services.regions(), ranges)) {
@@ -56,15 +55,11 @@ final class MaintenanceStatements {
 
     /// Returns the command tag.
     String compact(UtilityStatement.Compact statement) {
-        Compaction.run(
-                services.env(),
-                services.meta().nodes(),
-                rangesOf(statement.table(), "ADMIN COMPACT"));
+        Compaction.run(services.env(), services.meta().nodes(), rangesOf(statement.table()));
         return "ADMIN COMPACT";
     }
 
-    private List<KeyRange> rangesOf(@Nullable QualifiedName table, String command) {
-        ClusterFeature.STORE_MAINTENANCE.require(services.env(), command);
+    private List<KeyRange> rangesOf(@Nullable QualifiedName table) {
         Schema schema = session.schema();
         return RegionListing.rangesOf(
                 table == null ? null : session.requireRelation(table, schema), schema);

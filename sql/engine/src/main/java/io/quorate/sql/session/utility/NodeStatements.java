@@ -6,7 +6,6 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.ClusterHealth;
@@ -166,12 +165,6 @@ final class NodeStatements {
                 drain.node() < 1 ? null : membership().map().nodes().get(new NodeId(drain.node()));
         if (node == null || !node.isMember()) {
             throw undefined(drain.node());
-        }
-        if (!ClusterFeature.DRAIN.isSupportedBy(node.versions())) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "the release of node " + drain.node() + " cannot drain")
-                    .withHint("Stop it with SIGTERM, which hands over its leaders.");
         }
         DrainWire.Request request =
                 drain.resume()

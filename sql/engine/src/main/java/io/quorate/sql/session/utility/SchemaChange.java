@@ -493,7 +493,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     private Map<String, String> storable(Map<String, String> values) {
-        values.forEach((name, value) -> SettingVersions.check(name, value, clusterVersion()));
+        values.keySet().forEach(name -> SettingVersions.check(name, clusterVersion()));
         return values;
     }
 

@@ -4,7 +4,6 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session.TransactionStatus;
@@ -419,10 +418,9 @@ public final class StatementDispatcher implements ClientStatements {
         }
         Map<String, @Nullable String> changed =
                 settings.changedInCluster(statement.change(), services.schemas().catalog());
-        ClusterFeature.CLUSTER_SETTINGS.require(services.env());
         changed.forEach((name, value) -> {
             if (value != null) {
-                SettingVersions.check(name, value, services.env().clusterVersion());
+                SettingVersions.check(name, services.env().clusterVersion());
             }
         });
         if (changed.get(LogSettings.LEVEL) != null && !services.logSettings().appliesLevel()) {

@@ -6,10 +6,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.DescriptorCodec;
-import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
@@ -167,22 +165,14 @@ final class CollatedIndexTest {
     }
 
     @Test
-    void clusterVersionTwoRecordsNoCollation() {
+    void columnsThatRecordedNoCollationMatchC() {
         Statements.run(session, "DROP TABLE t");
-        node.setClusterVersion(2);
         Statements.run(
                 session,
                 """
-                CREATE TABLE old (a text COLLATE "C", i int COLLATE "POSIX", b text);
-                CREATE INDEX ON old (b COLLATE "C", (lower(a) COLLATE "C"));
-                CREATE VIEW v AS SELECT a COLLATE "C" FROM old;
-                CREATE TABLE copied AS SELECT a COLLATE "C" FROM old
+                CREATE TABLE old (a text);
+                CREATE VIEW v AS SELECT a FROM old
                 """);
-        assertThat(
-                        Collations.occurIn(
-                                node.follower().follow().objects(DatabaseDescriptor.FIRST_OID)))
-                .isFalse();
-        node.setClusterVersion(3);
         Statements.run(
                 session,
                 """

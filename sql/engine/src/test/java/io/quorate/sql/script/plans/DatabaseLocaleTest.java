@@ -90,17 +90,13 @@ SELECT (SELECT string_agg(n, '' ORDER BY n) FROM unnest('{z,ä,B,a}'::text[]) n)
     }
 
     @Test
-    void aLibcLocaleIsAnnouncedAndNeedsClusterVersionFour() {
+    void aLibcLocaleIsAnnounced() {
         List<String> statements =
                 List.of(
                         "CREATE DATABASE d LOCALE 'en_US.UTF-8'",
                         "CREATE COLLATION own (provider = libc, locale = 'en_US.utf8')",
                         "CREATE TABLE t (a text COLLATE pg_catalog.\"en_US\")",
                         "CREATE VIEW v AS SELECT 'a' < 'B' COLLATE \"en_US.utf8\"");
-        node.setClusterVersion(3);
-        Statements.run(session, "CREATE DATABASE plain LOCALE 'C.UTF-8'");
-        assertThat(answer(ANY_CASE)).contains("needs cluster version 4");
-        statements.forEach(each -> assertThat(answer(each)).contains("needs cluster version 4"));
         node.setClusterVersion(4);
         statements.forEach(each ->
                 assertThat(answer(each))

@@ -4,7 +4,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.sql.exec.load.KeySink;
@@ -62,7 +61,7 @@ final class Build {
                 runHere(null);
                 return;
             }
-            BuildPlan plan = ClusterFeature.JOBS.isActive(node.env()) ? owner.plan() : null;
+            BuildPlan plan = owner.plan();
             if (plan == null || !plan.isPortable() || !tryTasks(spec, plan)) {
                 runJob(spec, this::runHere);
             }

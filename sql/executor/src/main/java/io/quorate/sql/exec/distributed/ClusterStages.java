@@ -4,14 +4,12 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.sql.exec.distributed.StagedQuery.Share;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Stages;
-import io.quorate.sql.exec.spill.FileQuota;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.RowSource;
@@ -97,9 +95,6 @@ public final class ClusterStages implements Stages {
     public @Nullable RowSource run(
             PlanNode.Staged part, Gateway gateway, ExecutionContext context) {
         long fileBytesMax = context.workspace().fileQuota().bytesMax();
-        if (fileBytesMax != FileQuota.UNLIMITED && !ClusterFeature.STAGE_FILE_LIMIT.isActive(env)) {
-            return null;
-        }
         int tasks = TableShares.TASKS_PER_NODE * meta.nodes().size();
         List<Stage> stages = StageCutter.cut(part.input(), tasks, gateway);
         if (stages == null

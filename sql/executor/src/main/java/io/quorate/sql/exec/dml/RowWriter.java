@@ -6,14 +6,12 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.RowLock;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.DuplicateKey;
@@ -308,12 +306,6 @@ final class RowWriter implements TableWriter {
     ///
     /// @param isFinal see [io.quorate.sql.function.CallContext#writerId]
     long writerId(boolean isFinal) {
-        if (!ClusterFeature.ROW_WRITERS.isActiveAt(frame.context().clusterVersion())) {
-            if (rows.reads(VersionColumn.XMIN)) {
-                throw ClusterFeature.ROW_WRITERS.refusal();
-            }
-            return RowVersions.NO_WRITER;
-        }
         if (statement.transaction().startedAt() == null) {
             // The write needs a snapshot too. In this order, one timestamp serves as both.
             statement.readTimestamp();

@@ -105,7 +105,7 @@ public final class IcuLocale {
         return kind == Kind.GLIBC;
     }
 
-    /// Whether it needs cluster version 4.
+    /// Whether release 0.4.0 or a later one added this kind of locale.
     public boolean isExtended() {
         return kind != Kind.DETERMINISTIC || name.contains(RULES);
     }

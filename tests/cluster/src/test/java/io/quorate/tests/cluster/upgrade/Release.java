@@ -10,9 +10,7 @@ import java.nio.file.Path;
 /// A release that upgrades node by node: the installation that a system property names, or else one built from
 /// the git history.
 enum Release {
-    V0_4_0("861d711d", 4, "quorate.release"),
-    V0_3_0("8e74db16", 3, "quorate.release030"),
-    V0_2_0("f66b74d9", 2, "quorate.release020");
+    V0_4_0("861d711d", 4, "quorate.release");
 
     private static final Path CHECKOUT = Path.of("../..");
 

@@ -3,7 +3,6 @@ package io.quorate.tests.cluster.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.VersionRange;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.GrowingCluster;
@@ -25,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Upgrades three node processes of an earlier [Release] one by one, as docs/upgrading.md describes. A [Workload]
-/// writes throughout, and each mix of releases serves all of [Traffic]. From 0.3.0 on, a [SlotConsumer] streams throughout too.
-@LongTier(minutes = 15)
+/// writes throughout, and each mix of releases serves all of [Traffic]. A [SlotConsumer] streams throughout too.
+@LongTier(minutes = 7)
 final class RollingUpgradeTest {
     private static final List<Integer> NODES = List.of(1, 2, 3);
     private static final String NEW = System.getProperty("java.class.path");
@@ -34,10 +33,6 @@ final class RollingUpgradeTest {
     /// What a node logs when it cannot read or handle what another sent.
     private static final String TROUBLE =
             ".*( ERROR |peer connection dropped|CorruptBytes|does not serve).*";
-
-    /// What 0.3.0, whose lines have no date, logs when it stops during a call to itself.
-    private static final String OLD_STOP =
-            "(?m)^[\\d:.]+ ERROR TcpNetwork handler failed .*\\R.*: the store is closing$";
 
     private final Path directory;
     private final GrowingCluster cluster;
@@ -60,20 +55,7 @@ final class RollingUpgradeTest {
 
     @Test
     void nodesOf040ServeWithNewOnesUntilTheUpgradeIsConfirmed() throws Exception {
-        upgradeFrom(Release.V0_4_0, true);
-    }
-
-    @Test
-    void nodesOf030ServeWithNewOnesUntilTheUpgradeIsConfirmed() throws Exception {
-        upgradeFrom(Release.V0_3_0, true);
-    }
-
-    @Test
-    void nodesOf020ServeWithNewOnesUntilTheVersionRises() throws Exception {
-        upgradeFrom(Release.V0_2_0, false);
-    }
-
-    private void upgradeFrom(Release release, boolean holds) throws Exception {
+        Release release = Release.V0_4_0;
         String old = release.classPath();
         int from = release.clusterVersion();
         int to = VersionRange.SUPPORTED.newest();
@@ -84,9 +66,7 @@ final class RollingUpgradeTest {
         Traffic traffic = new Traffic(urls);
         String backups = directory.resolve("backups").toString();
         try (Workload workload = new Workload(urls, directory.resolve("notes"))) {
-            if (ClusterFeature.LOGICAL_REPLICATION.isActiveAt(from)) {
-                slot = new SlotConsumer(urls);
-            }
+            slot = new SlotConsumer(urls);
             workload.start();
             Subprocess.run(
                     0,
@@ -109,16 +89,11 @@ final class RollingUpgradeTest {
             restart(1, old);
             serves(traffic, workload, from, to, from);
 
-            if (holds) {
-                holdGoBackAndConfirm(release, traffic, workload);
-            } else {
-                restart(1, NEW);
-                restart(3, NEW);
-            }
+            holdGoBackAndConfirm(release, traffic, workload);
             serves(traffic, workload, to, to, to);
             workload.stop();
             workload.check(cluster.url(3));
-            awaitSlot();
+            slot.awaitCommitted();
         } catch (AssertionError | SQLException failure) {
             NODES.forEach(
                     node -> System.err.println("node " + node + " said:\n" + cluster.said(node)));
@@ -189,16 +164,10 @@ final class RollingUpgradeTest {
                                                     Collections.nCopies(
                                                             NODES.size(), "" + version)));
         }
-        traffic.run(version);
+        traffic.run();
         workload.awaitWrites(50);
-        awaitSlot();
+        slot.awaitCommitted();
         NODES.forEach(this::assertNoTrouble);
-    }
-
-    private void awaitSlot() throws SQLException {
-        if (slot != null) {
-            slot.awaitCommitted();
-        }
     }
 
     /// A running statement learns why it ends, and the next look at the nodes shows that this one is gone.
@@ -269,7 +238,7 @@ final class RollingUpgradeTest {
     }
 
     private void assertNoTrouble(int node) {
-        assertThat(cluster.said(node).replaceAll(OLD_STOP, "").lines())
+        assertThat(cluster.said(node).lines())
                 .as("the log of node " + node)
                 .noneMatch(line -> line.matches(TROUBLE));
     }

@@ -2,7 +2,6 @@ package io.quorate.tests.cluster.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tools.bank.SqlStates;
 import java.sql.SQLException;
@@ -46,7 +45,7 @@ final class Traffic {
         }
     }
 
-    void run(int clusterVersion) {
+    void run() {
         onEachNode("placement", Traffic::placement);
         onEachNode("transactions", Traffic::transactions);
         onEachNode("row locks", Traffic::rowLocks);
@@ -56,31 +55,22 @@ final class Traffic {
         onEachNode("sequences", Traffic::sequences);
         onEachNode("notifications", Traffic::notifications);
         onEachNode("monitoring", Traffic::monitoring);
-        if (ClusterFeature.JOBS.isActiveAt(clusterVersion)) {
-            onEachNode("jobs", Traffic::jobs);
-        }
+        onEachNode("jobs", Traffic::jobs);
         onEachNode("bulk writes", this::bulkWrites);
         // Once, since it leaves dozens of regions that a rebuilt node has to get.
         onFirstNodes(1, "large statements", this::largeStatements);
-        onEachNode("tenants", (a, b) -> tenants(a, b, clusterVersion));
-        onEachNode("additions of version 4", (a, b) -> additions(a, b, clusterVersion));
+        onEachNode("tenants", this::tenants);
+        onEachNode("additions of version 4", this::additions);
         onEachNode("roles and databases", this::rolesAndDatabases);
         onEachNode("definitions", this::definitions);
         onEachNode("earlier definitions", this::earlierDefinitions);
-        if (ClusterFeature.ROUTINES.isActiveAt(clusterVersion)) {
-            onEachNode("routines", this::routines);
-            onEachNode("earlier routines", this::earlierRoutines);
-            onEachNode("flashback", this::flashback);
-            onEachNode("change feed", this::changeFeed);
-        }
-        String outcome =
-                ClusterFeature.COMMIT_LEVELS.isActiveAt(clusterVersion) ? Client.SUCCESS : "0A000";
+        onEachNode("routines", this::routines);
+        onEachNode("earlier routines", this::earlierRoutines);
+        onEachNode("flashback", this::flashback);
+        onEachNode("change feed", this::changeFeed);
         onEachNode(
                 "a default of version 4",
-                (a, _) ->
-                        expect(
-                                a.sqlState("ALTER ROLE quorate SET synchronous_commit = off"),
-                                outcome));
+                (a, _) -> a.run("ALTER ROLE quorate SET synchronous_commit = off"));
     }
 
     private void onEachNode(String name, Step step) {
@@ -277,8 +267,8 @@ final class Traffic {
         b.run("ADMIN CHECK TABLE " + table, "DROP TABLE " + table);
     }
 
-    /// Forwarded changes with receipts, and commits over several regions of one node. From version 4 the tables form a group.
-    private void tenants(Client a, Client b, int clusterVersion) throws SQLException {
+    /// Forwarded changes with receipts, and commits over several regions of one node. The tables form a group.
+    private void tenants(Client a, Client b) throws SQLException {
         String name = newName();
         a.run(
                 "CREATE TABLE %s (id int PRIMARY KEY, orders int)".formatted(name),
@@ -302,38 +292,29 @@ final class Traffic {
                                 "SELECT sum(orders) || ' ' || (SELECT count(*) FROM %1$s_order) FROM %1$s"
                                         .formatted(name)))
                 .isEqualTo("12 12");
-        if (ClusterFeature.HASH_SHARDING.isActiveAt(clusterVersion)) {
-            a.run("CREATE INDEX ON %s_order (id) WITH (hash_buckets = 4)".formatted(name));
-        }
+        a.run("CREATE INDEX ON %s_order (id) WITH (hash_buckets = 4)".formatted(name));
         b.run(
                 "ADMIN CHECK TABLE %s_order".formatted(name),
                 "DROP TABLE %1$s_order, %1$s".formatted(name));
     }
 
-    /// No node stores what an older one could not read. From version 4 each statement works.
-    private void additions(Client a, Client b, int clusterVersion) throws SQLException {
+    /// The objects and columns that 0.4.0 added.
+    private void additions(Client a, Client b) throws SQLException {
         String name = newName();
-        boolean isActive = ClusterFeature.LARGE_OBJECTS.isActiveAt(clusterVersion);
         for (String statement :
                 List.of(
                         "SELECT lo_from_bytea(0, '%s')",
                         "CREATE TYPE %s AS RANGE (subtype = float8)",
                         "CREATE COLLATION %s (provider = icu, locale = 'und-u-ks-level2', deterministic = false)",
                         "CREATE SUBSCRIPTION %s CONNECTION 'host=127.0.0.1 user=nobody' PUBLICATION p WITH (connect = false)")) {
-            String state = a.sqlState(statement.formatted(name));
-            // An old node may not know the syntax or the function.
-            if (isActive || !List.of("42601", "42883").contains(state)) {
-                expect(state, isActive ? Client.SUCCESS : "0A000");
-            }
+            a.run(statement.formatted(name));
         }
-        if (isActive) {
-            String writer = "SELECT xmin FROM account WHERE id = 8";
-            String before = a.value(writer);
-            String update = touch(8) + " AND xmin = '%s' RETURNING xmin".formatted(before);
-            assertThat(b.column(update, "xmin"))
-                    .doesNotContain(before)
-                    .containsExactly(a.value(writer));
-        }
+        String writer = "SELECT xmin FROM account WHERE id = 8";
+        String before = a.value(writer);
+        String update = touch(8) + " AND xmin = '%s' RETURNING xmin".formatted(before);
+        assertThat(b.column(update, "xmin"))
+                .doesNotContain(before)
+                .containsExactly(a.value(writer));
     }
 
     private void rolesAndDatabases(Client a, Client b) throws SQLException {

@@ -2,7 +2,6 @@ package io.quorate.tests.sim.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.encryption.BackupKeys;
 import io.quorate.server.backup.schedule.BackupSchedule;
@@ -163,18 +162,6 @@ final class ScheduleSimTest {
                         assertThat(target.sql(SUM)).containsExactly("100 300");
                     });
         }
-    }
-
-    @Test
-    void nothingRunsWhileANodeMayGoBackToTheLastRelease() {
-        with(
-                new BackupCluster(1, 0, new VersionRange(2, 2)),
-                cluster -> {
-                    schedule(cluster);
-                    cluster.sleep(EVERY);
-                    assertThat(names()).isEmpty();
-                    assertThat(cluster.counted(AGE)).isGreaterThanOrEqualTo(3);
-                });
     }
 
     private void schedule(BackupCluster cluster) {

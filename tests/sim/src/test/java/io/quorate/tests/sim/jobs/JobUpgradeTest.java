@@ -10,21 +10,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Jobs before cluster version 4, and the conversion that it starts.
+/// The conversion of rows from before cluster version 4, as a job.
 final class JobUpgradeTest {
     private final JobCluster cluster = new JobCluster(new VersionRange(2, 3));
 
     @AfterEach
     void close() {
         cluster.close();
-    }
-
-    @Test
-    void jobsSendNothingNew() {
-        assertThat(cluster.run(2, JobCluster.sleeping(6, 1))).isEqualTo("6");
-        assertThat(cluster.started).containsOnly(2);
-        assertThat(cluster.scenario.connect(1).query("SHOW JOBS")).isEmpty();
-        assertThat(cluster.scenario.connect(2).query("SHOW JOBS")).contains("succeeded");
     }
 
     @Test

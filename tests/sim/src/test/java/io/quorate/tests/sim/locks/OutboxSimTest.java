@@ -206,7 +206,7 @@ class OutboxSimTest {
                         1,
                         (world, started) -> {
                             Cluster cluster = new Cluster(world, started);
-                            cluster.startAs(new VersionRange(3, 3));
+                            cluster.startAs(new VersionRange(4, 4));
                             return cluster;
                         })) {
             NodeId node = database.others(database.host()).getFirst();
@@ -223,8 +223,6 @@ class OutboxSimTest {
             assertThat(writer.ask("SELECT count(*) FROM outbox AS OF SYSTEM TIME " + id))
                     .isEqualTo("0");
             reader.run("COMMIT");
-            assertThat(writer.ask(POLL)).startsWith("ERROR");
-            assertThat(writer.ask("SELECT n_tup_ins FROM pg_stat_user_tables")).isEqualTo("NULL");
         }
     }
 

@@ -1,7 +1,6 @@
 package io.quorate.tests.sim.mixed;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.within;
 
@@ -77,21 +76,6 @@ class ClocksTest {
     }
 
     @Test
-    void anOracleThatLaggedCatchesUpWithTheUpgrade() {
-        open(new VersionRange(2, 2));
-        stopFor(Duration.ofMinutes(1));
-        assertThat(oracleOffsetMillis()).isLessThan(-50_000);
-        Instant lagging = now();
-        assertThat(asOf(lagging)).containsExactly(REFUSED);
-
-        Cluster.NODES.forEach(node -> clients.cluster.restartAs(node, VersionRange.SUPPORTED));
-        world.runFor(Duration.ofSeconds(10));
-        assertThat(oracleOffsetMillis()).isCloseTo(0, within(20L));
-        assertThat(asOf(lagging)).containsExactly(REFUSED);
-        assertThat(asOf(now().minusMillis(100))).containsExactly("1");
-    }
-
-    @Test
     void theFirstTransactionAfterAnUpgradeStartsAtTheWallTime() {
         open(new VersionRange(2, 2));
         Cluster.NODES.forEach(node -> world.machine(node).kill());
@@ -117,23 +101,6 @@ class ClocksTest {
             assertThatNoException().isThrownBy(() -> sql.run("UPDATE t SET n = n + 1; COMMIT"));
         });
         assertThat(query("SELECT n FROM t")).containsExactly("3");
-    }
-
-    @Test
-    void beforeVersion4GarbageCollectionFollowsAJumpOfOverAnHour() {
-        open(new VersionRange(2, 3), new Engines(new GarbageConfig(5_000, 1_000_000_000L)));
-        query("CREATE TABLE busy AS SELECT 1 AS n");
-        clients.start(1, sql -> sql.run("UPDATE busy SET n = n + 1"));
-        clients.alone(sql -> {
-            sql.run("BEGIN ISOLATION LEVEL REPEATABLE READ; INSERT INTO t SELECT n + 1 FROM t");
-            Cluster.NODES.forEach(node -> world.machine(node).clock().jumpMillis(2 * HOUR_MILLIS));
-            sql.env.tasks().sleepNanos(Duration.ofSeconds(40).toNanos());
-            assertThatExceptionOfType(QuorateException.class)
-                    .isThrownBy(() -> sql.run("COMMIT"))
-                    .withMessageContaining("too old")
-                    .returns(ErrorCode.SERIALIZATION_FAILURE, QuorateException::code);
-        });
-        assertThat(query("SELECT n FROM t")).containsExactly("1");
     }
 
     @Test

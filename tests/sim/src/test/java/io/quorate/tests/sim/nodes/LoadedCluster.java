@@ -3,11 +3,9 @@ package io.quorate.tests.sim.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.region.SplitConfig;
@@ -65,11 +63,6 @@ final class LoadedCluster implements AutoCloseable {
     private int clients;
 
     LoadedCluster(long seed, Limit limit, int rowsPerSecond, SplitConfig split) {
-        this(seed, limit, rowsPerSecond, split, VersionRange.SUPPORTED);
-    }
-
-    LoadedCluster(
-            long seed, Limit limit, int rowsPerSecond, SplitConfig split, VersionRange release) {
         world = new SimWorld(seed);
         random = world.random("ranges");
         this.limit = limit;
@@ -77,7 +70,6 @@ final class LoadedCluster implements AutoCloseable {
         Cluster.Layout layout =
                 new Cluster.Layout(PlacementConfig.STANDARD, 1, split, this::limited);
         cluster = new Cluster(world, Cluster.Switches.NONE, layout, this::startClients);
-        cluster.startAs(release);
         cluster.collectNoGarbage();
         assertThat(world.runUntil(cluster::isOpen, Duration.ofSeconds(30))).isTrue();
     }
@@ -260,13 +252,10 @@ final class LoadedCluster implements AutoCloseable {
                                 batch.writes().stream()
                                         .filter(write ->
                                                 write.family() == StorageEngine.Family.WRITE
-                                                        && (!ClusterFeature.NEWEST_SECTION.isActive(
-                                                                        env)
-                                                                || write.key()
-                                                                        .startsWith(
-                                                                                NewestSection.key(
-                                                                                        ByteSlice
-                                                                                                .EMPTY))))
+                                                        && write.key()
+                                                                .startsWith(
+                                                                        NewestSection.key(
+                                                                                ByteSlice.EMPTY)))
                                         .count();
                         if (rows > 0) {
                             diskFreeAtNanos[0] =

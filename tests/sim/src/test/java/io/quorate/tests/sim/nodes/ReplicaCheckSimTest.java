@@ -3,7 +3,6 @@ package io.quorate.tests.sim.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.PlacementConfig;
@@ -138,16 +137,6 @@ final class ReplicaCheckSimTest {
         sql("ALTER TABLE t SPLIT AT (10), (20)", "CREATE INDEX ON t (length(body))");
         assertThat(sql(CHECK)).hasSize(3).containsOnly("consistent []");
         assertThat(sql("ADMIN CHECK REPLICAS")).hasSize(4);
-    }
-
-    @Test
-    void theStatementsNeedClusterVersionThree() {
-        cluster.startAs(new VersionRange(2, 2));
-        assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
-        assertThat(sql("ADMIN CHECK REPLICAS")).containsExactly("0A000");
-        assertThat(sql("ADMIN COMPACT")).containsExactly("0A000");
-        world.runFor(Duration.ofSeconds(3));
-        assertThat(world.machine(FIRST).env().disk().exists("raft/closed-1")).isFalse();
     }
 
     private void open() {

@@ -2,7 +2,6 @@ package io.quorate.tests.sim.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.FaultPlan;
 import io.quorate.sim.Faults;
@@ -112,24 +111,6 @@ class ScaleSimTest {
             loaded.load(1);
             loaded.await("a half moves", 60, () -> loaded.leaders().size() > 1);
             assertThat(loaded.cluster.automaticSplits()).isPositive();
-        }
-    }
-
-    /// Version 2 is that of release f66b74d9, which tells no usage.
-    @Test
-    void leadersComeTogetherOnceAllNodesAreUpgraded() {
-        try (LoadedCluster loaded =
-                new LoadedCluster(1, Limit.CPU, 10, SplitConfig.STANDARD, new VersionRange(2, 2))) {
-            loaded.split(6);
-            loaded.cluster.restartAs(loaded.leaders().getFirst(), VersionRange.SUPPORTED);
-            loaded.world.runFor(Duration.ofSeconds(10));
-            assertThat(loaded.transfers()).isZero();
-            assertThat(loaded.leaders()).hasSize(2);
-            for (Cluster.Node node : loaded.cluster.running()) {
-                loaded.cluster.restartAs(node.id(), VersionRange.SUPPORTED);
-                loaded.world.runFor(Duration.ofSeconds(3));
-            }
-            loaded.awaitOneLeader(10);
         }
     }
 

@@ -2,7 +2,6 @@ package io.quorate.tests.sim.statements;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.tests.sim.schema.Scenario;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -156,12 +155,5 @@ class RoutinesTest {
         ann.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT * FROM mine");
         admin.run("DROP FUNCTION closed");
         assertThat(ann.query("SELECT closed()")).isIn("ERROR 42501", "ERROR 42883");
-    }
-
-    @Test
-    void noRoutineIsStoredWhileAnOlderReleaseMayReadTheCatalog() {
-        cluster.startAs(new VersionRange(2, 2));
-        assertThat(cluster.connect(1).query("CREATE FUNCTION f() RETURNS int RETURN 1"))
-                .isEqualTo("ERROR 0A000");
     }
 }
