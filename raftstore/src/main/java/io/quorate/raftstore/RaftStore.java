@@ -489,7 +489,7 @@ public final class RaftStore implements Closeable {
     }
 
     /// Whether splitting a group that is led here would let placement give half of its load to another node. True where
-    /// that is unknown: before [#place], and before cluster version 3.
+    /// that is unknown: before [#place].
     public boolean wouldSpread(GroupId group) {
         PlacementLoop placing = placement;
         return placing == null || placing.wouldSpread(group);

@@ -5,7 +5,9 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Slack;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.tso.api.ClusterMeta;
@@ -25,6 +27,7 @@ import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +61,7 @@ final class OracleLeader {
     private final AgedTimestamp graceEnd = new AgedTimestamp(ClusterMeta.LEASE_GRACE_NANOS);
     private final ReservedIds reservedIds = new ReservedIds();
     private final LimitRaiser limit;
+    private final AtomicBoolean isRaisingVersion = new AtomicBoolean();
 
     OracleLeader(Env env, OracleReplica replica, NodeDirectory directory, PeerClocks clocks) {
         this.directory = directory;
@@ -109,13 +113,52 @@ final class OracleLeader {
                     agree(new MetaCommand.ReleaseLeases(node, belowVersion));
             case TsoRequest.TransferSchemaLeases(List<NodeId> nodes, long version) ->
                     agree(new MetaCommand.TransferLeases(nodes, version));
-            case TsoRequest.ChangeNodes(NodeChange change) ->
-                    agree(new MetaCommand.ChangeNodes(change));
+            case TsoRequest.ChangeNodes(NodeChange change) -> changeNodes(change);
             case TsoRequest.ReadMap() ->
                     surelyLeads() ? new TsoReply.CurrentMap(directory.map()) : notLeader();
             case TsoRequest.ReadClockHistory() -> clockHistory();
             case TsoRequest.AdvancePast(long millis) -> advancePast(millis);
         };
+    }
+
+    private TsoReply changeNodes(NodeChange change) {
+        long term = replica.term().term();
+        if (term != LeaderTerm.NOT_LEADING
+                && change instanceof NodeChange.Register(NodeRecord node, _)
+                && !leaveRetiredVersion(term, node.versions().oldest())) {
+            return new TsoReply.TryAgain("the cluster version is being raised");
+        }
+        return agree(term, new MetaCommand.ChangeNodes(change));
+    }
+
+    /// Raises a retired version to the oldest that a registering node supports. False if the node is to ask again.
+    ///
+    /// It registers each member as supporting that version, so the log needs no entry that release 0.4.0 could not replay. Such a
+    /// record must not overwrite the member's own. All registrations therefore pass here one at a time, and are proposed only
+    /// afterwards.
+    private boolean leaveRetiredVersion(long term, int target) {
+        if (!isRaisingVersion.compareAndSet(false, true)) {
+            return false;
+        }
+        try {
+            ClusterMap map = replica.map();
+            if (!map.isRetired()) {
+                return true;
+            }
+            for (NodeRecord node : map.nodes().values()) {
+                if (node.isMember() && node.versions().newest() < target) {
+                    NodeChange raise =
+                            new NodeChange.Register(
+                                    node.withNewestVersion(target), ClusterMap.EMPTY);
+                    if (applyIn(term, new MetaCommand.ChangeNodes(raise)) == null) {
+                        return false;
+                    }
+                }
+            }
+            return true;
+        } finally {
+            isRaisingVersion.set(false);
+        }
     }
 
     /// As with timestamps, only a sure leader answers from memory, so an id is greater than all that were given out before.

@@ -3,6 +3,7 @@ package io.quorate.tso;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.RaftStore;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.NodeDirectory;
@@ -55,6 +56,11 @@ final class OracleReplica {
     /// As of the entries applied here.
     ClockHistory clockHistory() {
         return life.machine.clockHistory();
+    }
+
+    /// As of the entries applied here.
+    ClusterMap map() {
+        return life.machine.map();
     }
 
     GroupStatus status() {

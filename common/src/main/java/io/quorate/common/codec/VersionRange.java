@@ -6,8 +6,8 @@ package io.quorate.common.codec;
 /// it at once, and writes it only when the cluster has activated that version. See
 /// `docs/internals/rpc.md`.
 public record VersionRange(int oldest, int newest) {
-    /// Of this release. Version 1 had no negotiation, so no later release runs beside it.
-    public static final VersionRange SUPPORTED = new VersionRange(2, 5);
+    /// Of this release. Older versions are retired: their data still opens, but no node runs at them.
+    public static final VersionRange SUPPORTED = new VersionRange(4, 5);
 
     public boolean contains(int version) {
         return oldest <= version && version <= newest;

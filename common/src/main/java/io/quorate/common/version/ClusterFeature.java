@@ -9,12 +9,9 @@ import io.quorate.common.error.QuorateException;
 ///
 /// A node reads a feature's format at once, and writes it only when the feature is active. Add a new feature at the
 /// end, with the newest version of [VersionRange#SUPPORTED]. Built-in functions, operators, types, settings and
-/// extensions need no row. See `docs/internals/rpc.md`.
+/// extensions need no row. Delete a row with its gates once its version is the oldest supported one. See
+/// `docs/internals/rpc.md`.
 public enum ClusterFeature {
-    INHERITANCE(3, "a table with a parent table"),
-    BOUND_BODIES(4, "a routine with a bound body"),
-    AUTOMATIC_PARTITION_UPGRADE(4, "the automatic conversion of partitions"),
-    NEWEST_SECTION(4, "the separate storage of newest versions"),
     EXPECTED_VOTES(5, "a list of the groups that count on a node"),
     ROWS_CHANGED_WITH_SCHEMA(5, "a record of rows that changed with their table's definition"),
     ORACLE_ADVANCE(5, "a restore to a time that is ahead of the cluster's"),
@@ -44,11 +41,7 @@ public enum ClusterFeature {
 
     /// Whether all members understand the feature. Once true, it stays true.
     public boolean isActive(Env env) {
-        return isActiveAt(env.clusterVersion());
-    }
-
-    public boolean isActiveAt(int clusterVersion) {
-        return clusterVersion >= since;
+        return env.clusterVersion() >= since;
     }
 
     /// Whether one node's release understands the feature, active or not. For requests that must work during a rolling
@@ -59,25 +52,9 @@ public enum ClusterFeature {
 
     /// Throws 0A000 unless the feature is active.
     public void require(Env env) {
-        require(env, description);
-    }
-
-    /// Throws 0A000 unless the feature is active.
-    ///
-    /// @param subject the statement or object that needs the feature
-    public void require(Env env, String subject) {
         if (!isActive(env)) {
-            throw refusal(subject);
+            throw refusal(description, since);
         }
-    }
-
-    /// The error for a use of the feature before it is active.
-    public QuorateException refusal() {
-        return refusal(description);
-    }
-
-    public QuorateException refusal(String subject) {
-        return refusal(subject, since);
     }
 
     /// The error for something that needs a later cluster version than the active one.

@@ -20,6 +20,11 @@ public final class GuestCall {
     private static final int CONNECT_MILLIS = 1_000;
     private static final long CALL_ID = 1;
 
+    /// Includes retired versions, so that a starting node can find out that others still run at one. The services for guests
+    /// have not changed since version 2.
+    private static final VersionRange VERSIONS =
+            new VersionRange(2, VersionRange.SUPPORTED.newest());
+
     public sealed interface Result<R> {}
 
     public record Answered<R>(R reply) implements Result<R> {}
@@ -53,13 +58,7 @@ public final class GuestCall {
         service.requests().write(request, body);
         ByteWriter out = new ByteWriter();
         out.putRaw(
-                new Frame.Hello(
-                                clusterId,
-                                Frame.GUEST,
-                                target,
-                                VersionRange.SUPPORTED,
-                                Priority.SYSTEM)
-                        .head());
+                new Frame.Hello(clusterId, Frame.GUEST, target, VERSIONS, Priority.SYSTEM).head());
         Frame call = new Frame.Call(CALL_ID, service.name(), body.intoSlice());
         out.putRaw(call.head());
         out.putRaw(call.body());

@@ -401,7 +401,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
 
         private String incompatibility(Frame.Hello hello) {
             String advice =
-                    hello.versions().newest() == 1
+                    hello.versions().newest() < VersionRange.SUPPORTED.oldest()
                             ? "stop all nodes, then start them all with the new release"
                             : "upgrade the older node, one release at a time";
             return "incompatible release: the connecting node runs cluster version %s, %s runs %s; %s"

@@ -47,6 +47,7 @@ import io.quorate.sql.internal.job.LayoutConversionJob;
 import io.quorate.tso.NodeRegistry;
 import io.quorate.tso.TsoNode;
 import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.internal.VersionMigration;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.GarbageCollection;
 import io.quorate.txn.api.GarbageConfig;
@@ -148,6 +149,7 @@ public final class QuorateNode implements AutoCloseable {
                 new ClientLimits(heap.budget(), fitConnections(connectionsMax, descriptors));
         clientSocketsMax = limits.connectionsMax() + descriptors.loginSockets();
         PlacementConfig placement = PlacementConfig.STANDARD;
+        new VersionMigration(machine, directory, JoinService.DESCRIBE).run();
         machine.network().serve(JoinService.DESCRIBE, (_, _) -> directory.map());
         Founding founding =
                 Founding.await(

@@ -46,6 +46,18 @@ public record ClusterMap(long id, long revision, int version, SortedMap<NodeId, 
         return revision > 0;
     }
 
+    /// Whether its version is older than all that this release runs at.
+    public boolean isRetired() {
+        return isReplicated() && version < VersionRange.SUPPORTED.oldest();
+    }
+
+    /// The same revision at the oldest supported version, if it is retired.
+    public ClusterMap migrated() {
+        return isRetired()
+                ? new ClusterMap(id, revision, VersionRange.SUPPORTED.oldest(), nodes)
+                : this;
+    }
+
     /// The nodes that may hold replicas and run transactions, in order.
     public List<NodeId> members() {
         return nodes.values().stream().filter(NodeRecord::isMember).map(NodeRecord::id).toList();
@@ -88,7 +100,7 @@ public record ClusterMap(long id, long revision, int version, SortedMap<NodeId, 
                 .withHint(
                         version > versions.newest()
                                 ? "Start the release that the other nodes run."
-                                : "Upgrade all nodes one release at a time.");
+                                : "Stop all nodes, then start them all with this release.");
     }
 
     public void write(ByteWriter out) {

@@ -67,7 +67,9 @@ public final class NodeDirectory {
         }
         boolean isStored = stored != null && stored.map().revision() >= initial.revision();
         ClusterMap map = stored != null && isStored ? stored.map() : initial;
-        QuorateException refusal = map.refusal(self, versions);
+        // A retired version is no reason to refuse: the node leaves it before it opens its data.
+        QuorateException refusal =
+                (versions.contains(map.version()) ? map : map.migrated()).refusal(self, versions);
         if (refusal != null) {
             throw refusal;
         }
@@ -136,11 +138,25 @@ public final class NodeDirectory {
         lock.lock();
         try {
             if (offered.revision() > map.revision()) {
-                map = offered;
+                // After a migration, the oracle's log may still replay maps of the retired version.
+                map = map.isReplicated() && !map.isRetired() ? offered.migrated() : offered;
                 members = offered.members();
                 trySave();
-                listeners.forEach(listener -> listener.accept(offered));
+                listeners.forEach(listener -> listener.accept(map));
             }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Stores the map as [migrated][ClusterMap#migrated], after which the releases of retired versions refuse the directory.
+    public void leaveRetiredVersion() {
+        lock.lock();
+        try {
+            map = map.migrated();
+            save();
+        } catch (IOException e) {
+            throw unusable(e);
         } finally {
             lock.unlock();
         }

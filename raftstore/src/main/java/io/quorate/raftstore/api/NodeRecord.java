@@ -44,6 +44,11 @@ public record NodeRecord(
         return new NodeRecord(id, address, zone, other, versions);
     }
 
+    public NodeRecord withNewestVersion(int newest) {
+        return new NodeRecord(
+                id, address, zone, state, new VersionRange(versions.oldest(), newest));
+    }
+
     public void write(ByteWriter out) {
         Codecs.of(NodeRecord.class).write(this, out);
     }

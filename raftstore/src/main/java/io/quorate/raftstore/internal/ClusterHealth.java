@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /// The disks, pauses and links of all members, as one node knows them. Immutable.
 ///
 /// Each node measures itself and its own links. Heartbeats spread the figures, through a third node where a link is down.
-/// Before cluster version 4 a node knows only its own.
 public record ClusterHealth(SortedMap<NodeId, Member> members) {
     public static final ClusterHealth EMPTY = new ClusterHealth(Collections.emptySortedMap());
 

@@ -31,7 +31,7 @@ public interface HealthModel {
 
         /// Called once a second.
         ///
-        /// @param isFed whether heartbeats carry clocks, which takes cluster version 4 and a store that takes part in placement
+        /// @param isFed whether heartbeats carry clocks, which takes a store that takes part in placement
         void round(boolean isFed);
     }
 }

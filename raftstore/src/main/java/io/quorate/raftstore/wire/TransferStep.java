@@ -4,7 +4,7 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.env.Network;
 
-/// A [SnapshotRequest] from cluster version 4 on. A chunk's data is compressed, and its checksum is that of the plain data.
+/// A [SnapshotRequest] of one transfer. A chunk's data is compressed, and its checksum is that of the plain data.
 ///
 /// @param transfer identifies the content, and is not 0. Two snapshots of one entry can differ, since each replica collects
 ///     its garbage by itself

@@ -2,7 +2,7 @@ package io.quorate.region.layout;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
-import io.quorate.common.version.ClusterFeature;
+import io.quorate.common.version.Migration;
 import io.quorate.raftstore.raft.progress.Progress;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.VersionKey;
@@ -138,6 +138,6 @@ public final class LayoutConverter implements StoreConversion {
     private boolean isDue() {
         return !isDone()
                 && env.clock().nanos() - pausedUntilNanos >= 0
-                && (engine.usesSections() || ClusterFeature.NEWEST_SECTION.isActive(env));
+                && (engine.usesSections() || Migration.ROW_LAYOUT.isAllowed(env));
     }
 }

@@ -14,6 +14,7 @@ import io.quorate.server.net.GuestCall;
 import io.quorate.server.net.PeerTls;
 import io.quorate.server.node.JoinService;
 import io.quorate.server.recovery.Journal;
+import io.quorate.tso.internal.VersionMigration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -86,6 +87,9 @@ final class NodeIdentity {
         }
         checkUnused();
         ClusterMap map = awaitMap();
+        if (map.isRetired()) {
+            throw VersionMigration.refusalBeside(map);
+        }
         return id == null ? join() : rebuild(id, map);
     }
 
@@ -198,7 +202,8 @@ final class NodeIdentity {
         return new IllegalStateException("cannot join at " + Addresses.text(seed) + ": " + why);
     }
 
-    /// The newest map of this cluster that other nodes have. It does not wait for nodes that are slow to answer.
+    /// The newest map of this cluster that other nodes have. It does not wait for nodes that are slow to answer. Throws
+    /// if all that answer run at a retired version.
     private ClusterMap newestMap(NodeId self, ClusterMap known) {
         Map<NodeId, InetSocketAddress> others = Addresses.ofOthers(self, known, flags.peers());
         List<InetSocketAddress> asked =
@@ -223,8 +228,17 @@ final class NodeIdentity {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return maps.stream()
-                .filter(map -> !known.isReplicated() || map.id() == known.id())
+        List<ClusterMap> running =
+                maps.stream()
+                        .filter(ClusterMap::isReplicated)
+                        .filter(map -> !known.isReplicated() || map.id() == known.id())
+                        .toList();
+        // If this node's own map is past that version, they have only missed the rise.
+        boolean isPast = known.isReplicated() && !known.isRetired();
+        if (!isPast && !running.isEmpty() && running.stream().allMatch(ClusterMap::isRetired)) {
+            throw VersionMigration.refusalBeside(running.getFirst());
+        }
+        return running.stream()
                 .filter(map -> map.revision() > known.revision())
                 .max(Comparator.comparingLong(ClusterMap::revision))
                 .orElse(known);
@@ -232,7 +246,7 @@ final class NodeIdentity {
 
     /// This process does not listen yet, so whatever answers under its id is another one.
     private void checkAdmitted(NodeId id, ClusterMap map) {
-        QuorateException refusal = map.refusal(id, VersionRange.SUPPORTED);
+        QuorateException refusal = map.migrated().refusal(id, VersionRange.SUPPORTED);
         if (refusal != null) {
             throw refusal;
         }

@@ -15,6 +15,10 @@ import picocli.CommandLine.Option;
 final class UpgradeOptions {
     private static final Logger log = LoggerFactory.getLogger(UpgradeOptions.class);
 
+    /// Includes retired versions, which a service file may still name.
+    private static final VersionRange ACCEPTED =
+            new VersionRange(2, VersionRange.SUPPORTED.newest());
+
     @Option(
             names = "--hold-version",
             paramLabel = "N",
@@ -24,9 +28,8 @@ final class UpgradeOptions {
 
     /// Checks the option before anything is changed.
     void check() {
-        if (version != null && !VersionRange.SUPPORTED.contains(version)) {
-            throw new IllegalStateException(
-                    "--hold-version is " + VersionRange.SUPPORTED + ", not " + version);
+        if (version != null && !ACCEPTED.contains(version)) {
+            throw new IllegalStateException("--hold-version is " + ACCEPTED + ", not " + version);
         }
     }
 
@@ -43,6 +46,8 @@ final class UpgradeOptions {
                     "--hold-version {} has no effect: the cluster is already at version {}",
                     held,
                     stored.map().version());
+        } else if (stored == null && !VersionRange.SUPPORTED.contains(held)) {
+            log.warn("--hold-version {} has no effect: that version is retired", held);
         } else if (HoldFile.read(disk) != held) {
             HoldFile.write(disk, held);
         }

@@ -215,7 +215,7 @@ public final class Recovery implements Closeable {
         for (Survivor survivor : survivors) {
             NodeDirectory.Stored stored = NodeDirectory.read(survivor.env().disk());
             if (stored != null) {
-                QuorateException tooNew = stored.map().refusal(VersionRange.SUPPORTED);
+                QuorateException tooNew = stored.map().migrated().refusal(VersionRange.SUPPORTED);
                 if (tooNew != null) {
                     throw tooNew;
                 }

@@ -368,7 +368,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                 memory.systemViewBytesMax(),
                 List.of(
                         StatementsView.of(monitor),
-                        TableRegionsView.of( regions),
+                        TableRegionsView.of(regions),
                         TableSizesView.of(env, regions),
                         EventsView.of(events),
                         LinksView.of(meta),

@@ -17,7 +17,7 @@ public interface ClusterClock {
     /// Of the nodes that were heard recently. Asks no other node.
     Map<NodeId, Offsets> offsets();
 
-    /// Asks the oracle. Null before cluster version 3, which records none.
+    /// Asks the oracle.
     @Nullable ClockHistory history();
 
     /// Makes all later timestamps greater than this one. It cannot be undone, and expires locks and leases as a step of the clocks does.

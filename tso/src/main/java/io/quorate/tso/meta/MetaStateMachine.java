@@ -46,6 +46,7 @@ public final class MetaStateMachine implements StateMachine {
     private @Nullable Membership members;
     private volatile long durableIndex;
     private volatile ClockHistory clockHistory = ClockHistory.EMPTY;
+    private volatile ClusterMap map = ClusterMap.EMPTY;
 
     /// When it was last saved, or could not be.
     private long triedIndex;
@@ -91,6 +92,11 @@ public final class MetaStateMachine implements StateMachine {
     /// For any thread.
     public ClockHistory clockHistory() {
         return clockHistory;
+    }
+
+    /// For any thread.
+    public ClusterMap map() {
+        return map;
     }
 
     @Override
@@ -157,7 +163,8 @@ public final class MetaStateMachine implements StateMachine {
 
     private void publish() {
         clockHistory = state.clockHistory();
-        maps.accept(state.map());
+        map = state.map();
+        maps.accept(map);
     }
 
     /// Waits for a periodic save that is under way, and starts no other. For any thread.

@@ -29,7 +29,7 @@ public final class VersionHold {
     private static final long ASK_NANOS = 2_000_000_000L;
     private static final long CONFIRM_NANOS = 30_000_000_000L;
 
-    /// Not gated on a cluster version, since it serves before the rise. Older releases refuse the call.
+    /// Not gated on a cluster version, since it serves before the rise.
     static final Service<Request, Reply> SERVICE =
             new Service<>(
                     "version-hold",
@@ -67,12 +67,7 @@ public final class VersionHold {
         int held = heldVersion;
         VersionRange release = self.versions();
         return release.contains(held) && nodes.map().version() <= held
-                ? new NodeRecord(
-                        self.id(),
-                        self.address(),
-                        self.zone(),
-                        self.state(),
-                        new VersionRange(release.oldest(), held))
+                ? self.withNewestVersion(held)
                 : self;
     }
 

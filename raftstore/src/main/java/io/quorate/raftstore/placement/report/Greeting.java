@@ -14,7 +14,7 @@ public record Greeting(Stats stats, long revision, @Nullable ClusterMap map) {
     /// @param hasSpareRoom whether it has enough free space to be given replicas for balance alone
     /// @param isStopping whether the node is handing over its leaders to stop
     /// @param reportStamp changes when the node's [StoreReport] does, apart from its loads
-    /// @param usage null before cluster version 3
+    /// @param usage null until it is measured
     /// @param isExhausted whether the disk's reserve is used up too; sent only with a usage
     public record Stats(
             int replicas,

@@ -1,7 +1,6 @@
 package io.quorate.sql.bind;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.scope.BindContext;
@@ -61,16 +60,9 @@ public final class BodyBinder {
         this.routine = routine;
     }
 
-    /// Whether the cluster can store bound bodies. Until then they are [TextBodies].
-    public boolean storesBound() {
-        return ClusterFeature.BOUND_BODIES.isActiveAt(clusterVersion);
-    }
-
     /// @param statements queries and changes of rows, as a client wrote them
     public Standard define(boolean isReturn, List<Statement> statements) {
-        return storesBound()
-                ? bound(isReturn, statements, RereadTimes.NONE)
-                : text(isReturn, statements);
+        return bound(isReturn, statements, RereadTimes.NONE);
     }
 
     /// The bound form of a text body. Its dates and times go on following the caller's settings, since those of its

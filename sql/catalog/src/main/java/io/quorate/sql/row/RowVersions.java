@@ -9,7 +9,7 @@ import io.quorate.sql.type.value.Tids;
 
 /// Tells the versions of a row apart. A row's value ends with its writer's `xid`, as a column with the number 0.
 public final class RowVersions {
-    /// In place of a writer, before the cluster version that stores one.
+    /// In place of a writer, in a row that records none.
     public static final long NO_WRITER = 0;
 
     private static final int WRITER_TAG = 0;

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.RegionClient;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -20,6 +19,7 @@ import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.hierarchy.Parentage;
 import io.quorate.sql.ddl.hierarchy.TreeAlterations;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
+import io.quorate.sql.ddl.legacy.PartitionUpgrade;
 import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.publication.PublicationChanges;
@@ -94,22 +94,18 @@ public final class DdlExecutor {
     private final MaterializedViews materialized;
     private final UserTypes types;
 
-    private final SharedPartitions shared;
-
     public DdlExecutor(SchemaManager manager, ClusterMeta meta, RegionClient regions) {
-
         this.meta = meta;
         views = new Views(meta);
         materialized = new MaterializedViews(meta);
         types = new UserTypes(meta);
         indexes = new IndexChanges(meta);
 
-        shared = new SharedPartitions(meta, indexes);
         regionAdmin = new RegionAdmin(manager.env(), regions, meta);
         tables = new TableChanges(meta, indexes, regionAdmin);
     }
 
-    /// CREATE TABLE; null where IF NOT EXISTS found one, and for a partition in shared storage.
+    /// CREATE TABLE; null where IF NOT EXISTS found one.
     public @Nullable TableDescriptor createTable(
             TableStatement.CreateTable statement, DdlSession session) {
         refuseUnsupported(statement);
@@ -146,12 +142,10 @@ public final class DdlExecutor {
                     ErrorCode.INVALID_TABLE_DEFINITION,
                     "ON COMMIT can only be used on temporary tables");
         }
-        if (shared.create(
-                statement,
-                schemaName,
-                replicas > 0 || !placement.equals(TablePlacement.NONE),
-                session)) {
-            return null;
+        if (statement.partitionOf() != null) {
+            PartitionUpgrade.run(
+                    Relations.find(statement.partitionOf().parent(), session), session);
+            schema = changes.known();
         }
         Parentage parentage = new Parentage(indexes, session);
         List<TableDescriptor> parents = parentage.parentsOf(statement, schemaName);
@@ -234,16 +228,10 @@ public final class DdlExecutor {
             return table;
         }
         Partitioning parts = PartitionBounds.partitioning(by, table, session);
-        boolean shares = !session.changes().allows(ClusterFeature.INHERITANCE);
-        if (shares && parts.strategy() == Partitioning.Strategy.HASH) {
-            throw ClusterFeature.INHERITANCE.refusal("hash partitioning");
-        }
         TableDescriptor parted =
-                shares
-                        ? table.withPartitioning(parts)
-                        : table.withInheritance(
-                                Inheritance.NONE.withKey(
-                                        new Inheritance.Key(parts.strategy(), parts.keys())));
+                table.withInheritance(
+                        Inheritance.NONE.withKey(
+                                new Inheritance.Key(parts.strategy(), parts.keys())));
         PartitionKeys.checkKeys(parted);
         return parted;
     }
@@ -252,10 +240,7 @@ public final class DdlExecutor {
     /// @return the index if that build has to follow
     public @Nullable Target createIndex(
             TableStatement.CreateIndex statement, boolean isOnline, DdlSession session) {
-        Relation found = Relations.find(statement.table(), session);
-        if (found != null && found.isSharedPartition()) {
-            return shared.createIndex(statement, found, isOnline, session);
-        }
+        SharedPartitions.beforeChangeOf(statement.table(), session);
         TableDescriptor table = table(statement.table(), session);
         if (statement.ifNotExists()) {
             if (isOnline) {
@@ -302,7 +287,7 @@ public final class DdlExecutor {
 
     /// The first step of DROP INDEX CONCURRENTLY; null if nothing is left to do.
     public @Nullable Target beginIndexDrop(ObjectStatement.Drop statement, DdlSession session) {
-        return new Drops(statement, shared, session).beginIndexDrop();
+        return new Drops(statement, session).beginIndexDrop();
     }
 
     public IndexRebuilds rebuilds() {
@@ -312,9 +297,7 @@ public final class DdlExecutor {
     /// The statements about roles and their rights; returns the command tag.
     public String run(RoleStatement statement, DdlSession session) {
         return Roles.run(
-                statement,
-                (owned, cascade) -> Drops.drop(owned, cascade, shared, session),
-                session);
+                statement, (owned, cascade) -> Drops.drop(owned, cascade, session), session);
     }
 
     /// The statements about functions, procedures and aggregates; returns the command tag.
@@ -342,13 +325,11 @@ public final class DdlExecutor {
             Ownership.change(statement.kind(), statement.name(), change.owner(), session);
             return;
         }
+        SharedPartitions.beforeAlter(statement, session);
         if (statement.actions().getFirst() instanceof AlterAction.AttachIndex attach) {
-            if (!shared.attachIndex(statement.name(), attach.index(), session)) {
-                new TreeIndexes(indexes, session).attach(statement.name(), attach.index());
-            }
+            new TreeIndexes(indexes, session).attach(statement.name(), attach.index());
             return;
         }
-        SharedPartitions.beforeAlter(statement, session);
         Schema before = session.changes().known();
         Relation original = Relations.find(statement.name(), session);
 
@@ -364,9 +345,6 @@ public final class DdlExecutor {
                                                 instanceof TableDescriptor table
                                         && table.column(column) != null);
         for (AlterPasses.Step step = passes.next(); step != null; step = passes.next()) {
-            if (shared.alter(statement.name(), step.actions().getFirst(), session)) {
-                continue;
-            }
             boolean found =
                     switch (step.actions().getFirst()) {
                         case AlterAction.RenameTo rename ->
@@ -656,19 +634,16 @@ public final class DdlExecutor {
         if (statement.kind() == ObjectKind.PUBLICATION) {
             new PublicationChanges(session).drop(statement);
         } else {
-            new Drops(statement, shared, session).run();
+            new Drops(statement, session).run();
         }
     }
 
     public void truncate(ObjectStatement.Truncate statement, DdlSession session) {
-
+        statement.tables().forEach(each -> SharedPartitions.beforeChangeOf(each.name(), session));
         Map<Long, TableDescriptor> targets = new LinkedHashMap<>();
         for (TableExpression.TableReference reference : statement.tables()) {
             Relation found = Relations.find(reference.name(), session);
             refuseOnly(reference, found != null && found.hasPartitionKey());
-            if (shared.truncate(found, session)) {
-                continue;
-            }
             TableDescriptor table = table(reference.name(), session);
 
             if (table.query() != null) {

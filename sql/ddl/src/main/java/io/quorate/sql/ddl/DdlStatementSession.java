@@ -14,9 +14,6 @@ public interface DdlStatementSession extends RoutineSession {
     /// Throws unless the session's role may run the statement against the schema as changed so far.
     void authorize(Statement statement);
 
-    /// Runs work with another role's privileges.
-    void actAs(long role, Runnable work);
-
     /// Runs work with a schema at the front of the search path.
     void inSchema(String name, Runnable work);
 

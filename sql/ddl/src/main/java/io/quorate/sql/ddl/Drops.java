@@ -34,12 +34,10 @@ import org.jspecify.annotations.Nullable;
 /// One DROP statement: finds the objects that it names, and hands them to a [Cascade].
 final class Drops {
     private final Drop statement;
-    private final SharedPartitions partitions;
     private final DdlSession session;
     private final SchemaTransaction changes;
 
-    Drops(Drop statement, SharedPartitions partitions, DdlSession session) {
-        this.partitions = partitions;
+    Drops(Drop statement, DdlSession session) {
         this.statement = statement;
         this.session = session;
         this.changes = session.changes();
@@ -55,20 +53,17 @@ final class Drops {
                 named.add(found);
             }
         }
-        drop(named, statement.cascade(), partitions, session);
+        drop(named, statement.cascade(), session);
     }
 
-    /// Drops objects with their dependents. Partitions in shared storage are among the parts of a table, and lose their rows here.
-    static void drop(
-            List<CommentTarget> named,
-            boolean cascades,
-            SharedPartitions partitions,
-            DdlSession session) {
+    /// Drops objects with their dependents.
+    static void drop(List<CommentTarget> named, boolean cascades, DdlSession session) {
+
         Cascade cascade = new Cascade(named, session);
-        cascade.drop(cascades);
-        for (CommentTarget each : cascade.found()) {
-            partitions.drop(each.objectOid(), session);
+        if (SharedPartitions.beforeDrop(cascade.found(), session)) {
+            cascade = new Cascade(named, session);
         }
+        cascade.drop(cascades);
     }
 
     private @Nullable CommentTarget find(QualifiedName name) {

@@ -13,7 +13,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.Partitioning;
-import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
@@ -141,7 +140,7 @@ public final class Namespaces {
         }
         switch (relation) {
             case TableDescriptor table -> moveTable(table, to, session);
-            case TablePart part -> SharedPartitions.rename(part, to, part.name(), session);
+            case TablePart _ -> throw Check.unreachable("its table has been converted");
             case ViewDescriptor view -> {
                 refuseTaken(changes.known(), to, view.name());
                 changes.put(Views.current(view, session).withName(to, view.name()));

@@ -7,7 +7,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -37,9 +36,6 @@ final class Renames {
         if (relation instanceof TableDescriptor table) {
             refuseKind(kind, name, kindOf(table));
             renameTable(table, to, session);
-        } else if (relation != null && relation.isSharedPartition()) {
-            refuseKind(kind, name, ObjectKind.TABLE);
-            SharedPartitions.rename(relation, relation.schema(), to, session);
         } else if (relation instanceof ViewDescriptor view) {
             refuseKind(kind, name, kindOf(view));
             renameView(view, to, session);

@@ -61,13 +61,13 @@ public final class Delegates implements AutoCloseable {
 
     /// What the sessions of this node forward through.
     public ForwardingNode gateway() {
-        return new ForwardingNode(
-                services.env(), leaves, leaders, services.meta()::nodes, this::run);
+        return new ForwardingNode(services.env(), leaves, leaders, services.meta(), this::run);
     }
 
     /// Once the node has its schema.
     public void start() {
         services.env().network().serve(ForwardWire.SERVICE, (_, request) -> run(request));
+        services.env().network().serve(ForwardWire.WITHIN_RELEASE, (_, request) -> run(request));
     }
 
     private ForwardReply run(ForwardRequest request) {

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Before cluster version 3 is active, partitions share the storage of their table. The scripts of `shared-partitions/`
-/// run there, in the form of [SessionScriptTest]; then their tables are upgraded.
+/// The partitions of cluster version 2, which share the storage of their table, work and are converted whole.
 final class SharedPartitionsTest {
     private static final String TABLES =
             "SELECT oid::regclass FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v') ORDER BY oid";
@@ -31,28 +27,20 @@ final class SharedPartitionsTest {
 
     private final LoneNode node = new LoneNode();
 
+    private void load(String name) {
+        OldData.load(name, node.store(), node);
+        // This keeps the conversion in the background from starting.
+        node.setClusterVersion(3);
+    }
+
     private Session open() {
         return node.engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"partitions", "attach-detach", "partition-indexes", "only"})
-    void scriptAnswersAsWrittenAndItsTablesSurviveTheUpgrade(String name) throws IOException {
-        node.setClusterVersion(2);
-        try (Session session = open()) {
-            for (String block :
-                    Files.readString(Path.of("src/test/resources/shared-partitions", name + ".txt"))
-                            .strip()
-                            .split("\n\n+")) {
-                if (!block.startsWith("#")) {
-                    String[] parts = block.split("\n----\n?", 2);
-                    assertThat(String.join("\n", SessionScriptTest.answer(session, parts[0])))
-                            .as(parts[0])
-                            .isEqualTo(parts[1]);
-                }
-            }
-        }
-        node.setClusterVersion(3);
+    void tablesSurviveTheUpgrade(String name) {
+        load(name);
         List<String> before;
         try (Session session = open()) {
             before = everything(session);
@@ -66,6 +54,81 @@ final class SharedPartitionsTest {
         }
         try (Session session = open()) {
             assertThat(everything(session)).isEqualTo(before);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE TABLE t4 PARTITION OF t FOR VALUES IN (4)",
+                "CREATE TABLE t3 PARTITION OF t FOR VALUES IN (3)",
+                "CREATE TABLE high PARTITION OF t2 DEFAULT",
+                "CREATE UNIQUE INDEX ON t1 (k)",
+                "CREATE INDEX CONCURRENTLY ON t1 (k)",
+                "CREATE INDEX CONCURRENTLY ON t2 (k)",
+                "ALTER INDEX by_v ATTACH PARTITION t1_v_idx",
+                "ALTER INDEX t2_v_idx ATTACH PARTITION low_v_idx",
+                "ALTER TABLE t1 RENAME TO one",
+                "ALTER TABLE t1 SET SCHEMA s",
+                "ALTER TABLE ONLY t ALTER v SET DEFAULT 5",
+                "ALTER TABLE ONLY t ADD x int",
+                "ALTER TABLE t DETACH PARTITION t2",
+                "TRUNCATE t, t1",
+                "SET ROLE clerk; TRUNCATE t1",
+                "DROP TABLE t1",
+                "DROP TABLE t1, t2 CASCADE",
+                "DROP SCHEMA s CASCADE",
+                "DROP OWNED BY clerk"
+            })
+    void aChangeOfOnePartitionConvertsItsTableFirst(String sql) {
+        assertThat(conversionsOf(sql)).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO t VALUES (2, 5), (NULL, 0)",
+                "UPDATE t SET k = 1 WHERE k = 3",
+                "DELETE FROM t2",
+                "ALTER TABLE t ADD x int DEFAULT 1",
+                "CREATE INDEX ON t (k)",
+                "TRUNCATE t",
+                "DROP TABLE t CASCADE",
+                "SET ROLE clerk; DROP TABLE t1",
+                "SET ROLE clerk; ALTER INDEX t2_v_idx ATTACH PARTITION low_v_idx"
+            })
+    void otherStatementsConvertNothing(String sql) {
+        assertThat(conversionsOf(sql)).isZero();
+    }
+
+    /// Checks that a statement does the same to the old table as to one that was created now.
+    private int conversionsOf(String sql) {
+        load("tree");
+        try (Session old = open();
+                Session fresh =
+                        new LoneNode()
+                                .engine()
+                                .open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
+            OldData.statements("tree").stream()
+                    .skip(1)
+                    .forEach(each -> SessionScriptTest.answer(fresh, each));
+            List<String> answer = SessionScriptTest.answer(old, sql);
+            List<String> rest =
+                    answer.stream().filter(line -> !line.contains("moving the rows")).toList();
+            assertThat(rest).isEqualTo(SessionScriptTest.answer(fresh, sql));
+            for (String query :
+                    List.of(
+                            "RESET ROLE",
+                            "SELECT tableoid::regclass, * FROM t ORDER BY k, v",
+                            "SELECT oid::regclass::text, relkind, relowner::regrole, relacl FROM pg_class WHERE oid >= 16384 ORDER BY 1",
+                            "SELECT pg_get_indexdef(indexrelid), indisvalid FROM pg_index ORDER BY 1",
+                            "TABLE w",
+                            "ADMIN CHECK TABLE t")) {
+                assertThat(SessionScriptTest.answer(old, query))
+                        .as(query)
+                        .isEqualTo(SessionScriptTest.answer(fresh, query));
+            }
+            return answer.size() - rest.size();
         }
     }
 
@@ -88,24 +151,9 @@ final class SharedPartitionsTest {
     }
 
     @Test
-    void newFormsWaitForTheVersionAndAnUpgradeThatIsRolledBackLeavesTheTable() {
-        node.setClusterVersion(2);
+    void anUpgradeThatIsRolledBackLeavesTheTable() {
+        load("tree");
         try (Session session = open()) {
-            SessionScriptTest.answer(
-                    session,
-                    "CREATE TABLE t (k int, v int) PARTITION BY LIST (k); CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1); CREATE TABLE plain (k int); INSERT INTO t VALUES (1, 1)");
-            for (String sql :
-                    List.of(
-                            "CREATE TABLE u () INHERITS (plain)",
-                            "CREATE TABLE u (k int) PARTITION BY HASH (k)",
-                            "ALTER TABLE plain ADD CHECK (k > 0) NO INHERIT",
-                            "ALTER TABLE t1 ADD CHECK (v > 0)",
-                            "ADMIN UPGRADE PARTITIONS")) {
-                assertThat(SessionScriptTest.answer(session, sql).getFirst())
-                        .as(sql)
-                        .startsWith("ERROR 0A000");
-            }
-            node.setClusterVersion(3);
             assertThat(SessionScriptTest.answer(session, "ALTER TABLE t1 ADD CHECK (v > 1)"))
                     .hasSize(2)
                     .last()
@@ -116,7 +164,7 @@ final class SharedPartitionsTest {
                     .hasSize(2)
                     .last()
                     .isEqualTo("ALTER TABLE");
-            assertThat(SessionScriptTest.answer(session, "SELECT * FROM t"))
+            assertThat(SessionScriptTest.answer(session, "SELECT * FROM t WHERE k = 1"))
                     .containsExactly("k|v", "1|2");
             assertThat(SessionScriptTest.answer(session, "INSERT INTO t VALUES (1, 0)").getFirst())
                     .startsWith("ERROR 23514");

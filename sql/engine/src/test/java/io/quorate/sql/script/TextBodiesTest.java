@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The `BEGIN ATOMIC` bodies of cluster version 3 keep their meaning through schema changes, before and after an upgrade.
+/// The `BEGIN ATOMIC` bodies of cluster version 3 keep their meaning through schema changes.
 class TextBodiesTest {
     private final LoneNode node = new LoneNode();
     private QuorateSql engine;
@@ -22,18 +22,9 @@ class TextBodiesTest {
 
     @BeforeEach
     void createTables() {
-        node.setClusterVersion(3);
+        OldData.load("text-bodies", node.store(), node);
         engine = node.engine();
         session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
-        run(
-                """
-                CREATE TYPE phase AS ENUM ('draft', 'live');
-                CREATE TABLE t (id int PRIMARY KEY, state phase);
-                CREATE TABLE u (n int);
-                INSERT INTO t VALUES (1, 'draft'), (2, 'live');
-                INSERT INTO u VALUES (2);
-                CREATE FUNCTION all_of() RETURNS SETOF t BEGIN ATOMIC SELECT * FROM t; END
-                """);
     }
 
     @AfterEach
@@ -47,30 +38,27 @@ class TextBodiesTest {
             quoteCharacter = '"',
             textBlock =
                     """
-                    DELETE FROM t WHERE id = wanted RETURNING id | TABLE t ADD wanted int DEFAULT 1
-                    SELECT id FROM all_of() WHERE id = wanted | TABLE t ADD wanted int DEFAULT 1
-                    SELECT id FROM t WHERE EXISTS (SELECT FROM u WHERE n = id) | TABLE u ADD id int DEFAULT 2
-                    SELECT max(id) FROM t NATURAL JOIN u | TABLE u ADD id int DEFAULT 1
-                    SELECT c FROM (SELECT * FROM t, u LIMIT 1) s (a, b, c) | TABLE t ADD extra int
-                    SELECT * FROM u | TABLE u ADD extra int
-                    SELECT id FROM t WHERE state = 'live' | TYPE phase RENAME VALUE 'live' TO 'out'
-                    UPDATE u SET n = abs(wanted) RETURNING n | TABLE u RENAME n TO m
-                    INSERT INTO t VALUES (2) ON CONFLICT ON CONSTRAINT t_pkey DO UPDATE SET state = 'live' RETURNING id | TABLE t RENAME TO v
+                    deleted | TABLE t ADD wanted int DEFAULT 1
+                    called | TABLE t ADD wanted int DEFAULT 1
+                    correlated | TABLE u ADD id int DEFAULT 2
+                    joined | TABLE u ADD id int DEFAULT 1
+                    aliased | TABLE t ADD extra int
+                    starred | TABLE u ADD extra int
+                    labelled | TYPE phase RENAME VALUE 'live' TO 'out'
+                    updated | TABLE u RENAME n TO m
+                    upserted | TABLE t RENAME TO v
                     """)
-    void aChangeOfMeaningWaitsForVersionFourAndThenBindsTheBody(String body, String change) {
-        run("CREATE FUNCTION f(wanted int) RETURNS SETOF int BEGIN ATOMIC " + body + "; END");
-        assertThat(answer(session, "ALTER " + change).getFirst()).startsWith("ERROR 0A000");
-        assertThat(isBound("f")).isFalse();
+    void aChangeOfMeaningBindsTheBody(String function, String change) {
+        assertThat(isBound(function)).isFalse();
 
-        node.setClusterVersion(4);
         run("ALTER " + change);
-        assertThat(isBound("f")).isTrue();
-        assertThat(run("BEGIN; SELECT f(2); ROLLBACK"))
+        assertThat(isBound(function)).isTrue();
+        assertThat(run("BEGIN; SELECT " + function + "(2) AS f; ROLLBACK"))
                 .containsExactly("BEGIN", "f", "2", "ROLLBACK");
 
         run("CREATE DATABASE copy TEMPLATE " + QuorateSql.DATABASE);
         try (Session copy = engine.open(QuorateSql.SUPERUSER, "copy", Map.of())) {
-            assertThat(answer(copy, "SELECT f(2)")).containsExactly("f", "2");
+            assertThat(answer(copy, "SELECT " + function + "(2) AS f")).containsExactly("f", "2");
         }
     }
 
@@ -78,7 +66,6 @@ class TextBodiesTest {
     void aStarFollowsTheReturnedRowTypeInBothForms() {
         run("ALTER TABLE t ADD a int DEFAULT 5");
         assertThat(isBound("all_of")).isFalse();
-        node.setClusterVersion(4);
         run("ALTER TABLE t RENAME TO v; ALTER TABLE v ADD b int DEFAULT 6");
         assertThat(isBound("all_of")).isTrue();
         assertThat(run("SELECT * FROM all_of() WHERE id = 1")).endsWith("1|draft|5|6");
@@ -86,10 +73,8 @@ class TextBodiesTest {
 
     @Test
     void theSettingsOfAMigrationDoNotFixTheDatesOfABody() {
-        run("CREATE FUNCTION f() RETURNS date RETURN (SELECT '03/04/2021'::date FROM u)");
-        node.setClusterVersion(4);
         run("SET DateStyle = DMY; ALTER TABLE u RENAME TO v; RESET DateStyle");
-        assertThat(run("SELECT f()")).endsWith("2021-03-04");
+        assertThat(run("SELECT dated()")).endsWith("2021-03-04");
     }
 
     private boolean isBound(String name) {

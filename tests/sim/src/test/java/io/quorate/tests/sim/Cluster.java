@@ -31,12 +31,14 @@ import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
+import io.quorate.server.node.JoinService;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.internal.SystemKeys;
 import io.quorate.tso.TsoNode;
+import io.quorate.tso.internal.VersionMigration;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
@@ -96,6 +98,11 @@ public final class Cluster {
 
     /// The versions of the nodes that do not run this release.
     private final Map<NodeId, VersionRange> releases = new TreeMap<>();
+
+    private Consumer<QuorateException> refusals =
+            refusal -> {
+                throw refusal;
+            };
 
     /// Machines that run nothing any more.
     private final Set<NodeId> retired = new TreeSet<>();
@@ -169,6 +176,11 @@ public final class Cluster {
     /// Replaces the tiny caches and flushes that the seed chose. To be called before the world runs.
     public void storeBy(RegionStoreOptions options) {
         regionOptions = options;
+    }
+
+    /// Takes the errors with which nodes refuse to start, which otherwise fail the run.
+    public void onRefusal(Consumer<QuorateException> listener) {
+        refusals = listener;
     }
 
     /// Wraps the environment of each life of each node. To be called before the world runs.
@@ -426,7 +438,8 @@ public final class Cluster {
             nodes.put(env.node(), node);
         } catch (QuorateException e) {
             if (e.code() != ErrorCode.IO_ERROR) {
-                throw e;
+                refusals.accept(e);
+                return;
             }
             env.halt("the disk fails while the node opens", e);
         }
@@ -443,6 +456,11 @@ public final class Cluster {
                 world.after(Duration.ZERO, () -> retire(id));
             }
         });
+        // A range with retired versions stands for an earlier release.
+        if (versions.oldest() >= VersionRange.SUPPORTED.oldest()) {
+            new VersionMigration(machine, directory, JoinService.DESCRIBE).run();
+        }
+        machine.network().serve(JoinService.DESCRIBE, (_, _) -> directory.map());
         Founding founding = Founding.await(machine, directory, layout.placement().replicas());
         Env env = founding.env();
         List<NodeId> firstVoters = switches.trustNewDisks() ? NODES : founding.firstVoters();

@@ -120,22 +120,6 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
         return new Partitioning(strategy, keys, newPartitions);
     }
 
-    /// With the parts of one partition changed, however deep it is.
-    ///
-    /// @param oid of the partition
-    public Partitioning changed(long oid, UnaryOperator<Partitioning> change) {
-        List<Partition> all = new ArrayList<>();
-        for (Partition each : partitions) {
-            Partitioning parts = each.parts();
-            Partitioning now =
-                    parts == null
-                            ? null
-                            : each.oid() == oid ? change.apply(parts) : parts.changed(oid, change);
-            all.add(each.withParts(now));
-        }
-        return withPartitions(all);
-    }
-
     /// With every expression of a key changed.
     public Partitioning mapKeys(UnaryOperator<String> change) {
         List<Partition> all = new ArrayList<>();

@@ -55,14 +55,11 @@ final class JobStore {
 
     void pause(String key, Duration duration) {
         run(transaction -> {
-                deleteExpired(transaction);
-                Row row =
-                        new Row(
-                                transaction.start().millis() + duration.toMillis(),
-                                0,
-                                ByteSlice.EMPTY);
-                transaction.statement().put(pauseKey(key), Codecs.encode(CODEC, row));
-            });
+            deleteExpired(transaction);
+            Row row =
+                    new Row(transaction.start().millis() + duration.toMillis(), 0, ByteSlice.EMPTY);
+            transaction.statement().put(pauseKey(key), Codecs.encode(CODEC, row));
+        });
     }
 
     private static void deleteExpired(InternalTransaction transaction) {

@@ -2,6 +2,7 @@ package io.quorate.sql.internal.job;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.version.Migration;
 import io.quorate.region.internal.StoreConversion;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class LayoutConversionJob implements JobSource {
         if (conversion.progress() == null) {
             return List.of();
         }
-        String name = "storage layout of node " + env.node().value();
+        String name = Migration.ROW_LAYOUT.subject() + " of node " + env.node().value();
         return List.of(
                 new Due(
                         name,

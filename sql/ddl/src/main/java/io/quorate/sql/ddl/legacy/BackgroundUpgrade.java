@@ -7,7 +7,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
-import io.quorate.common.version.ClusterFeature;
+import io.quorate.common.version.Migration;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.Session;
@@ -128,9 +128,8 @@ public final class BackgroundUpgrade implements JobSource {
     @Override
     public List<Due> due() {
         Catalog catalog = schemas.leases().current();
-        if (catalog == null
-                || !ClusterFeature.AUTOMATIC_PARTITION_UPGRADE.isActive(env)
-                || !locks.isHost()) {
+        if (catalog == null || !locks.isHost()) {
+
             return List.of();
         }
         long now = env.clock().nanos();
@@ -152,9 +151,24 @@ public final class BackgroundUpgrade implements JobSource {
     }
 
     private boolean needsUpgrade(TableDescriptor table) {
-        return table.partitioning() != null
-                || (ClusterFeature.CHECKED_MODIFIERS.isActive(env)
-                        && !NarrowColumns.candidates(table).isEmpty());
+        Migration next = nextMigration(table);
+        return next != null && next.isAllowed(env);
+    }
+
+    /// The first step that a table still needs; null if it needs none.
+    private static @Nullable Migration nextMigration(TableDescriptor table) {
+        for (Migration step : Migration.values()) {
+            boolean isNeeded =
+                    switch (step) {
+                        case CLUSTER_VERSION, DEFINITIONS, ROW_LAYOUT -> false;
+                        case PARTITIONS -> table.partitioning() != null;
+                        case COLUMN_TYPES -> !NarrowColumns.candidates(table).isEmpty();
+                    };
+            if (isNeeded) {
+                return step;
+            }
+        }
+        return null;
     }
 
     private boolean isCurrent(TableDescriptor table, Catalog catalog) {
@@ -181,7 +195,7 @@ public final class BackgroundUpgrade implements JobSource {
     private void attempt(Pending next, Schema schema) {
         long began = env.clock().nanos();
         try {
-            if (next.table.partitioning() != null
+            if (nextMigration(next.table) == Migration.PARTITIONS
                     ? tryConvert(next.table, schema)
                     : tryWiden(next, schema)) {
                 return;
@@ -357,7 +371,7 @@ public final class BackgroundUpgrade implements JobSource {
         if (!reason.equals(failed.reported)) {
             failed.reported = reason;
             String state =
-                    failed.table.partitioning() != null
+                    nextMigration(failed.table) == Migration.PARTITIONS
                             ? "still share its storage (%s); run %s there"
                                     .formatted(reason, PartitionUpgrade.COMMAND)
                             : "may still be too narrow (%s); run ADMIN CHECK TABLE there"
@@ -367,7 +381,7 @@ public final class BackgroundUpgrade implements JobSource {
     }
 
     private static String subject(TableDescriptor table) {
-        return table.partitioning() != null ? "partitions" : "column types";
+        return Check.present(nextMigration(table), "the table is pending").subject();
     }
 
     private static String describe(TableDescriptor table, Schema schema) {

@@ -3,7 +3,7 @@ package io.quorate.sql.ddl.legacy;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.access.Acls;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -52,21 +52,19 @@ public final class PartitionUpgrade {
 
     /// The tables of the session's database that are still in shared storage.
     public static List<TableDescriptor> pending(DdlSession session) {
-        if (!session.changes().allows(ClusterFeature.INHERITANCE)) {
-            throw ClusterFeature.INHERITANCE.refusal(COMMAND);
-        }
         return session.changes().known().tables().stream()
                 .filter(table -> table.partitioning() != null)
                 .toList();
     }
 
-    /// Upgrades the table that holds the rows of a relation, if it needs that and the cluster allows it.
+    /// Upgrades the table that holds the rows of a relation, if it needs that. Runs as the table's owner, whose
+    /// functions its keys and indexes may call.
     public static void run(@Nullable Relation relation, DdlSession session) {
         Relation stored = relation instanceof TablePart part ? part.table() : relation;
-        if (stored instanceof TableDescriptor table
-                && table.partitioning() != null
-                && session.changes().allows(ClusterFeature.INHERITANCE)) {
-            new PartitionUpgrade(session).upgrade(table);
+        if (stored instanceof TableDescriptor table && table.partitioning() != null) {
+            session.actAs(
+                    Acls.owner(session.changes().known(), table.oid()),
+                    () -> new PartitionUpgrade(session).upgrade(table));
         }
     }
 
@@ -79,10 +77,7 @@ public final class PartitionUpgrade {
         }
         if (!schema.replication().routesOf(table, schema).isEmpty()) {
             throw new QuorateException(
-                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                    "table \""
-                            + table.name()
-                            + "\" is published, and its subscribers may lack its partitions");
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE, publishedWarning(table));
         }
         // Writers lock a view before its table.
         for (TablePart part : TablePart.of(table)) {
@@ -91,6 +86,11 @@ public final class PartitionUpgrade {
                     .forEach(view -> session.changes().lockToAlter(view.relation()));
         }
         run(table, session);
+    }
+
+    private static String publishedWarning(TableDescriptor table) {
+        return "table \"%s\" is published, and its subscribers may lack its partitions"
+                .formatted(table.name());
     }
 
     private void upgrade(TableDescriptor found) {
@@ -113,6 +113,9 @@ public final class PartitionUpgrade {
         session.notice(
                 "00000",
                 "moving the rows of \"" + old.name() + "\" into storage of their partitions");
+        if (!before.replication().routesOf(old, before).isEmpty()) {
+            session.warn("01000", publishedWarning(old));
+        }
         List<ListedTable> listed =
                 ListedTable.of(before, before.tablesWithParts()).stream()
                         .filter(each ->

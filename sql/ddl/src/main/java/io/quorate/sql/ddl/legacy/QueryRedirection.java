@@ -17,16 +17,14 @@ import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.stored.Sources;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
-/// Points stored queries at the successor of a relation that moves into or out of shared storage.
+/// Points stored queries at the successor of a relation that moves out of shared storage.
 public final class QueryRedirection {
     private QueryRedirection() {}
 
-    /// Makes the views, policies and bound bodies that read a relation read its successor, whose columns have the same names. Attaching
-    /// and detaching partitions changes oids and column numbers.
+    /// Makes the views, policies and bound bodies that read a relation read its successor, whose columns have the same names. Their
+    /// numbers may differ.
     public static void redirect(Relation from, Relation to, DdlSession session) {
         SchemaTransaction changes = session.changes();
         redirectPolicies(from, to, changes);
@@ -87,19 +85,6 @@ public final class QueryRedirection {
                 changes.put(
                         Check.present(changes.known().table(found.oid()), "it is locked")
                                 .withRowSecurity(security));
-            }
-        }
-    }
-
-    /// The same for the partitions that moved from one table to another.
-    public static void redirectPartitions(
-            TableDescriptor from, TableDescriptor to, DdlSession session) {
-        Map<Long, TablePart> moved = new HashMap<>();
-        TablePart.of(to).forEach(part -> moved.put(part.oid(), part));
-        for (TablePart part : TablePart.of(from)) {
-            TablePart successor = moved.get(part.oid());
-            if (successor != null) {
-                redirect(part, successor, session);
             }
         }
     }

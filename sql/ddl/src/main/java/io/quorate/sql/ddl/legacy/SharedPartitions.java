@@ -1,179 +1,101 @@
 package io.quorate.sql.ddl.legacy;
 
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
-import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
-import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.catalog.listing.ListedTable;
+import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.table.IndexChanges;
-import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.ast.AlterAction;
-import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
-import io.quorate.tso.api.ClusterMeta;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the DDL statements on partitions in shared storage. A statement that this form cannot express converts the table
-/// first, and is then left to the caller.
+/// Finds the tables in shared storage that a DDL statement needs converted. Their partitions have no DDL of their own, so a
+/// statement that treats one apart from its table runs [PartitionUpgrade] first.
 public final class SharedPartitions {
-    private final IndexChanges indexes;
-    private final PartitionChanges partitions;
+    private SharedPartitions() {}
 
-    public SharedPartitions(ClusterMeta meta, IndexChanges indexes) {
-        this.indexes = indexes;
-        this.partitions = new PartitionChanges(meta, indexes);
+    /// Converts the table of the named relation, if that is a partition in shared storage.
+    public static void beforeChangeOf(QualifiedName name, DdlSession session) {
+        if (Relations.find(name, session) instanceof TablePart part) {
+            PartitionUpgrade.run(part, session);
+        }
     }
 
-    /// Runs CREATE TABLE if it adds a partition to shared storage; false otherwise.
-    ///
-    /// @param isPlaced whether the statement has parameters for the partition's own regions
-    public boolean create(
-            TableStatement.CreateTable statement,
-            String schema,
-            boolean isPlaced,
-            DdlSession session) {
-        TableStatement.PartitionOf of = statement.partitionOf();
-        if (of == null) {
-            return false;
-        }
-        TableStatement.PartitionBy by = statement.partitionBy();
-        if (!statement.elements().isEmpty()
-                || isPlaced
-                || (by != null && by.strategy().equals("hash"))) {
-            PartitionUpgrade.run(Relations.find(of.parent(), session), session);
-        }
-        if (!sharesStorage(Relations.find(of.parent(), session))) {
-            return false;
-        }
-        if (isPlaced) {
-            throw DdlErrors.unsupported(
-                    "the placement of a single partition", statement.position());
-        }
-        partitions.create(statement, schema, session);
-        return true;
-    }
-
-    /// Runs CREATE INDEX on a partition in shared storage. Returns the index if a concurrent build has to follow.
-    public @Nullable Target createIndex(
-            TableStatement.CreateIndex statement,
-            Relation partition,
-            boolean isOnline,
-            DdlSession session) {
-        return new PartitionIndexes(indexes, session)
-                .create(statement, (TablePart) partition, isOnline);
-    }
-
-    /// Runs ALTER INDEX … ATTACH PARTITION, unless the parent is an index of a table in the present form.
-    public boolean attachIndex(QualifiedName parent, QualifiedName child, DdlSession session) {
-        TableDescriptor table =
-                session.changes()
-                        .known()
-                        .findTableOfIndex(
-                                ObjectNames.schemaOf(parent), parent.last(), session.searchPath());
-        // The indexes that partitions in shared storage inherit are only listed.
-        if (table != null && !sharesStorage(table)) {
-            return false;
-        }
-        new PartitionIndexes(indexes, session).attach(parent, child);
-        return true;
-    }
-
-    /// Converts the tables that an ALTER TABLE needs in the present form, and checks its ONLY for the others. Shared storage
-    /// cannot keep what only one partition has, and would copy rows for ATTACH and DETACH.
+    /// Converts the tables of an ALTER TABLE or ALTER INDEX, unless it changes a table and all its partitions alike.
     public static void beforeAlter(TableStatement.AlterTable statement, DdlSession session) {
         Relation relation = Relations.find(statement.name(), session);
-        AlterAction first = statement.actions().getFirst();
-        if (first instanceof AlterAction.AttachPartition
-                || first instanceof AlterAction.DetachPartition
-                || statement.actions().stream()
-                        .anyMatch(each ->
-                                each instanceof AlterAction.SetRowSecurity set && set.isOn())
-                || (relation instanceof TablePart
-                        && !(first instanceof AlterAction.RenameTo
-                                || first instanceof AlterAction.SetSchema))) {
+        if (relation instanceof TablePart
+                || statement.only()
+                || statement.actions().stream().anyMatch(SharedPartitions::needsOwnStorage)) {
             PartitionUpgrade.run(relation, session);
         }
+        AlterAction first = statement.actions().getFirst();
         if (first instanceof AlterAction.AttachPartition attach && relation != null) {
             PartitionUpgrade.run(Relations.find(attach.table(), session), session);
-        }
-        if (statement.only()
-                && Relations.find(statement.name(), session) instanceof TableDescriptor table) {
-            statement.actions().forEach(action -> OnlyClause.check(action, table, session));
+        } else if (first instanceof AlterAction.AttachIndex) {
+            PartitionUpgrade.run(tableOfIndex(statement.name(), session), session);
         }
     }
 
-    /// Runs an action of ALTER TABLE if it is specific to shared storage; false otherwise.
-    public boolean alter(QualifiedName name, AlterAction action, DdlSession session) {
-        Relation relation = Relations.find(name, session);
-        switch (action) {
-            case AlterAction.AttachPartition attach when sharesStorage(relation) ->
-                    partitions.attach(attach, name, session);
-            case AlterAction.DetachPartition detach when sharesStorage(relation) ->
-                    partitions.detach(detach, name, session);
-            case AlterAction.AddConstraint add
-                    when add.constraint() instanceof Constraint.Key key
-                            && relation instanceof TablePart part ->
-                    new PartitionIndexes(indexes, session).addKey(key, part);
-            case AlterAction.DropConstraint drop when relation instanceof TablePart part -> {
-                return new PartitionIndexes(indexes, session).dropKey(drop.name().text(), part);
+    private static boolean needsOwnStorage(AlterAction action) {
+        return action instanceof AlterAction.AttachPartition
+                || action instanceof AlterAction.DetachPartition
+                || (action instanceof AlterAction.SetRowSecurity set && set.isOn());
+    }
+
+    /// Also finds the indexes that partitions in shared storage inherit, which are listed but not stored.
+    private static @Nullable Relation tableOfIndex(QualifiedName name, DdlSession session) {
+        Schema schema = session.changes().known();
+        String written = ObjectNames.schemaOf(name);
+        TableDescriptor stored =
+                schema.findTableOfIndex(written, name.last(), session.searchPath());
+        if (stored != null) {
+            return stored;
+        }
+        for (String namespace : written == null ? session.searchPath() : List.of(written)) {
+            for (ListedTable listed : ListedTable.of(schema, schema.tablesWithParts())) {
+                TablePart part = listed.part();
+                if (part != null
+                        && part.schema().equals(namespace)
+                        && listed.table().indexes().stream()
+                                .anyMatch(index -> index.name().equals(name.last()))) {
+                    session.principal()
+                            .requireOwner(
+                                    new Securable(
+                                            RightsDescriptor.Kind.TABLE,
+                                            part.oid(),
+                                            "index",
+                                            namespace,
+                                            name.last()));
+                    return part;
+                }
             }
-            default -> {
-                return false;
+        }
+        return null;
+    }
+
+    /// Converts the tables that lose a partition and remain. Returns whether there were any.
+    public static boolean beforeDrop(Set<CommentTarget> dropped, DdlSession session) {
+        boolean hasConverted = false;
+        for (CommentTarget each : dropped) {
+            if (each.subId() == 0
+                    && session.changes().known().relation(each.objectOid())
+                            instanceof TablePart part
+                    && !dropped.contains(part.table().address())) {
+                PartitionUpgrade.run(part, session);
+                hasConverted = true;
             }
         }
-        return true;
-    }
-
-    /// Gives a partition in shared storage another name or schema.
-    public static void rename(Relation partition, String schema, String name, DdlSession session) {
-        TablePart part = (TablePart) partition;
-        SchemaTransaction changes = session.changes();
-        changes.takeOver(List.of(part.table()));
-        if (changes.known().isTaken(schema, name)) {
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_TABLE, "relation \"" + name + "\" already exists");
-        }
-        TableDescriptor table = TableChanges.current(changes, part.table());
-        changes.put(
-                table.withPartitioning(
-                        Objects.requireNonNull(table.partitioning())
-                                .mapPartitions(each ->
-                                        each.oid() == part.oid()
-                                                ? each.withName(schema, name)
-                                                : each)));
-    }
-
-    /// Drops a partition in shared storage with its rows. Does nothing for any other oid.
-    public void drop(long oid, DdlSession session) {
-        if (session.changes().known().relation(oid) instanceof TablePart part) {
-            partitions.drop(part, session);
-        }
-    }
-
-    /// Deletes the rows of a partition in shared storage; false for any other relation.
-    public boolean truncate(@Nullable Relation relation, DdlSession session) {
-        if (relation instanceof TablePart part) {
-            partitions.truncate(part, session);
-            return true;
-        }
-        return false;
-    }
-
-    private static boolean sharesStorage(@Nullable Relation relation) {
-        return relation != null
-                && relation.stored() instanceof TableDescriptor table
-                && table.partitioning() != null;
+        return hasConverted;
     }
 
     /// Warns of the partitions in a restored schema whose tables are not restored.

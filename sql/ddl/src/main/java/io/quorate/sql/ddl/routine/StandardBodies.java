@@ -61,15 +61,13 @@ public final class StandardBodies {
         return stored;
     }
 
-    /// The routine with its text body bound to a schema. Unchanged if it has none, if that does not bind, or if the cluster
-    /// cannot store the result yet.
+    /// The routine with its text body bound to a schema. Unchanged if it has none, or if that does not bind.
     public static RoutineDescriptor upgraded(
             RoutineDescriptor routine, Schema schema, DdlSession session) {
         BodyBinder binder = session.definitionsIn(schema).bodyOf(routine);
         // A partition that is stored inside its parent changes its column numbers when it moves.
         return routine.body() instanceof Standard body
                         && !body.isBound()
-                        && binder.storesBound()
                         && body.uses().stream()
                                 .noneMatch(use ->
                                         isSharedPartition(use.object(), schema)
@@ -111,10 +109,7 @@ public final class StandardBodies {
                                 "cannot make this change because the body of "
                                         + session.described(routine)
                                         + " depends on what it alters")
-                        .withHint(
-                                binder.storesBound()
-                                        ? "Drop the function, and create it again afterwards."
-                                        : "Upgrade all nodes first, or drop the function and create it again afterwards.");
+                        .withHint("Drop the function, and create it again afterwards.");
             }
             if (!kept.equals(old)) {
                 session.changes().put(routine.withBody(kept));

@@ -20,7 +20,6 @@ import io.quorate.sql.exec.backfill.Builds;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.internal.job.Jobs;
-import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.plan.ConversionPlan;
@@ -117,6 +116,9 @@ public interface DdlSession {
     /// The transaction's `xid` for the rows of a rewrite; [io.quorate.sql.row.RowVersions#NO_WRITER] before cluster version 5.
     long writerId();
 
+    /// Runs work with another role's privileges.
+    void actAs(long role, Runnable work);
+
     /// Sets the hidden columns of the table's rows.
     Consumer<@Nullable Object[]> hiddenColumns(TableDescriptor table);
 
@@ -125,9 +127,6 @@ public interface DdlSession {
 
     /// Begins such a query.
     Execution rows(Query query);
-
-    /// Carries out INSERT, UPDATE or DELETE against the schema as changed so far.
-    void change(DataStatement statement);
 
     /// Begins a stored query over the schema as changed so far.
     Execution run(StoredQuery query);

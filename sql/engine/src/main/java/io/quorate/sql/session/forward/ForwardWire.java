@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.RecordCodec;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Network;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.session.forward.ForwardReply.Result;
@@ -60,6 +61,14 @@ public final class ForwardWire {
                             1,
                             Codecs.record(ForwardRequest.class).with("calls", Codecs.list(CALL))),
                     REPLIES);
+
+    /// Takes the place of [#SERVICE] during an upgrade. No other release serves this name, so a node that has just gone back to
+    /// one refuses the call even before the cluster map shows that.
+    public static final Network.Service<ForwardRequest, ForwardReply> WITHIN_RELEASE =
+            new Network.Service<>(
+                    "forward-" + VersionRange.SUPPORTED.newest(),
+                    SERVICE.requests(),
+                    SERVICE.replies());
 
     private ForwardWire() {}
 

@@ -289,7 +289,7 @@ public final class Forwarder implements TransactionListener {
                 route.place().is(Route.Place.PIPELINE)
                         ? runPipeline(
                                 located,
-                                located.isAt(self) ? null : located.home(),
+                                statement.has(Fact.LED_BY_OTHER_NODE) ? located.home() : null,
                                 following,
                                 schema)
                         : runAlone(located, route, schema, explain);
@@ -308,6 +308,8 @@ public final class Forwarder implements TransactionListener {
             statement.note(Fact.NO_SINGLE_LEADER);
         } else if (located.isAt(node.env().node())) {
             statement.note(Fact.LED_HERE);
+        } else if (node.runsOtherRelease(home.node())) {
+            statement.note(Fact.LED_BY_OTHER_RELEASE);
         } else {
             statement.note(Fact.LED_BY_OTHER_NODE);
             statement.noteIf(located.nested().ranStatements(), Fact.ROUTINES_RUN_STATEMENTS);

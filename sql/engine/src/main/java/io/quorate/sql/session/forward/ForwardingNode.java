@@ -6,12 +6,13 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
+import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.ClusterNodes;
 import io.quorate.txn.internal.LeafTransactions;
-import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the sessions of a node share for forwarding.
@@ -22,7 +23,7 @@ public final class ForwardingNode {
     private final Env env;
     private final @Nullable LeafTransactions leaves;
     private final @Nullable KeyLeaders leaders;
-    private final Supplier<List<NodeId>> nodes;
+    private final ClusterMeta meta;
     private final Function<ForwardRequest, ForwardReply> here;
     private final LongAdder forwarded;
     private final LongAdder returned;
@@ -35,25 +36,34 @@ public final class ForwardingNode {
             Env env,
             @Nullable LeafTransactions leaves,
             @Nullable KeyLeaders leaders,
-            Supplier<List<NodeId>> nodes,
+            ClusterMeta meta,
             Function<ForwardRequest, ForwardReply> here) {
         this.env = env;
         this.leaves = leaves;
         this.leaders = leaders;
-        this.nodes = nodes;
+        this.meta = meta;
         this.here = here;
         forwarded = env.metrics().counter("quorate_sql_forwarded_total");
         returned = env.metrics().counter("quorate_sql_forward_returned_total");
     }
 
-    /// False during a rolling upgrade: the receiver binds the text again, and an older release may lack its built-ins
-    /// or give it another meaning.
     boolean isEnabled() {
         return leaves != null
                 && leaders != null
                 && !env.network().isDirect()
-                && env.clusterVersion() >= VersionRange.SUPPORTED.newest()
-                && nodes.get().size() > 1;
+                && meta.nodes().size() > 1;
+    }
+
+    /// Whether the cluster map records a node with another release. It takes no statements from here: it would bind the text
+    /// again, and may lack its built-ins or give it another meaning. A hold hides a release's newest version, but not its oldest.
+    boolean runsOtherRelease(NodeId node) {
+        ClusterNodes members = isUpgrading() ? meta.membership() : null;
+        NodeRecord record = members == null ? null : members.map().nodes().get(node);
+        return record != null && record.versions().oldest() != VersionRange.SUPPORTED.oldest();
+    }
+
+    private boolean isUpgrading() {
+        return env.clusterVersion() < VersionRange.SUPPORTED.newest();
     }
 
     Env env() {
@@ -76,7 +86,11 @@ public final class ForwardingNode {
         long beganNanos = env.clock().nanos();
         CallResult<ForwardReply> result =
                 env.network()
-                        .call(home.node(), ForwardWire.SERVICE, request, ForwardWire.CALL_NANOS);
+                        .call(
+                                home.node(),
+                                isUpgrading() ? ForwardWire.WITHIN_RELEASE : ForwardWire.SERVICE,
+                                request,
+                                ForwardWire.CALL_NANOS);
         if (result instanceof CallResult.Answered<ForwardReply>(ForwardReply reply)) {
             lastCallNanos = env.clock().nanos() - beganNanos;
             if (reply.correction() != null) {

@@ -34,6 +34,7 @@ public enum Fact {
 
     LED_HERE,
     LED_BY_OTHER_NODE,
+    LED_BY_OTHER_RELEASE,
     NO_SINGLE_LEADER,
     /// The session has state that a delegate would lack.
     BOUND_TO_SESSION,

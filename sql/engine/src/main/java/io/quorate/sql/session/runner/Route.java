@@ -82,6 +82,9 @@ public record Route(
                             ? "its keys have no single known leader"
                             : "its plan is not suited to forwarding");
         }
+        if (facts.contains(Fact.LED_BY_OTHER_RELEASE)) {
+            return new Choice<>(Place.GATEWAY, "the leader of its keys runs another release");
+        }
         if (!facts.contains(Fact.LED_BY_OTHER_NODE)) {
             return new Choice<>(Place.GATEWAY, "forwarding is not in use");
         }

@@ -1,6 +1,7 @@
 package io.quorate.sql.session.service;
 
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.Migration;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session;
@@ -38,7 +39,7 @@ public final class CatalogUpgrade {
             }
             done = true;
         } catch (QuorateException error) {
-            log.warn("catalog upgrade failed and will be retried", error);
+            log.warn("migration failed and will be retried step={}", Migration.DEFINITIONS, error);
         }
     }
 

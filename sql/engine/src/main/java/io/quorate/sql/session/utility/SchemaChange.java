@@ -1,7 +1,6 @@
 package io.quorate.sql.session.utility;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -46,7 +45,6 @@ import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.nested.RoutineHost;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.TriggerHost;
-import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
@@ -277,20 +275,6 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     public Execution rows(Query query) {
         Schema schema = session.schema();
         return start(planner.planForSystem(query, schema), schema);
-    }
-
-    @Override
-    public void change(DataStatement statement) {
-        Schema schema = session.schema();
-        CompiledPlan plan = planner.planForSystem(statement, schema);
-        plan.physical()
-                .changedTables()
-                .forEach(table -> changes().storageChanges().noteWritten(table.oid()));
-        try (Execution execution = start(plan, schema)) {
-            while (execution.next() != null) {
-                Cancellation.check();
-            }
-        }
     }
 
     @Override

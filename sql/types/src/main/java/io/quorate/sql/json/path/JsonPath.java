@@ -20,12 +20,10 @@ public final class JsonPath {
     private final boolean strict;
     private final PathNode node;
     private final String text;
-    private final boolean hasDateTimeOrKeyValue;
     private final boolean usesClasses;
     private final CharClasses classes;
 
-    JsonPath(boolean strict, PathNode node, boolean hasDateTimeOrKeyValue, boolean usesClasses) {
-        this.hasDateTimeOrKeyValue = hasDateTimeOrKeyValue;
+    JsonPath(boolean strict, PathNode node, boolean usesClasses) {
         this.strict = strict;
         this.node = node;
         this.text = PathText.format(strict, node);
@@ -34,7 +32,6 @@ public final class JsonPath {
     }
 
     private JsonPath(JsonPath path, CharClasses classes) {
-        this.hasDateTimeOrKeyValue = path.hasDateTimeOrKeyValue;
         this.strict = path.strict;
         this.node = path.node;
         this.text = path.text;
@@ -82,11 +79,6 @@ public final class JsonPath {
             ParsedDateTime.@Nullable LocalZone zone,
             boolean silent) {
         return run(target, variables, arithmetic, zone).exists(node, silent);
-    }
-
-    /// Whether the path has a method that release 0.3.0 cannot parse.
-    public boolean hasDateTimeOrKeyValue() {
-        return hasDateTimeOrKeyValue;
     }
 
     /// False only if the path means the same under all character classes.

@@ -33,7 +33,6 @@ final class PathParser {
 
     private int subscripts;
 
-    private boolean hasDateTimeOrKeyValue;
     private boolean usesClasses;
 
     PathParser(String text, boolean checksPatterns) {
@@ -50,7 +49,7 @@ final class PathParser {
         if (tokens.kind() != Kind.END) {
             throw tokens.error();
         }
-        return new JsonPath(strict, node, hasDateTimeOrKeyValue, usesClasses);
+        return new JsonPath(strict, node, usesClasses);
     }
 
     static String nameOf(Method method) {
@@ -342,7 +341,6 @@ final class PathParser {
         if (name.equals("keyvalue")) {
             tokens.next();
             tokens.expectSymbol(")");
-            hasDateTimeOrKeyValue = true;
             return new Step.KeyValue();
         }
         if (name.equals("datetime")) {
@@ -352,7 +350,6 @@ final class PathParser {
                 tokens.next();
             }
             tokens.expectSymbol(")");
-            hasDateTimeOrKeyValue = true;
             return new Step.DateTime(template);
         }
         throw tokens.error();

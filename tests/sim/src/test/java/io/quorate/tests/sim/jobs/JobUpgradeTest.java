@@ -22,7 +22,8 @@ final class JobUpgradeTest {
     @Test
     void eachStoresConversionIsAJobThatACancelPauses() {
         cluster.scenario.connect(1).run("CREATE TABLE t AS SELECT generate_series(1, 2000)");
-        cluster.scenario.upgrade();
+        // This way the conversion begins only when the nodes are open.
+        cluster.scenario.upgradeTo(new VersionRange(2, 4));
         for (int node : List.of(1, 2)) {
             cluster.jobs(node)
                     .schedule(

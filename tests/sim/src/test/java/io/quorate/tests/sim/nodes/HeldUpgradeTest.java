@@ -17,9 +17,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// An upgrade from cluster version 3 that waits for the operator.
+/// An upgrade from cluster version 4 that waits for the operator.
 final class HeldUpgradeTest {
-    private static final VersionRange OLD = new VersionRange(2, 3);
+    private static final VersionRange OLD = new VersionRange(2, 4);
     private static final VersionRange NEW = VersionRange.SUPPORTED;
     private static final String CONFIRM = "ADMIN UPGRADE CLUSTER";
 
@@ -39,7 +39,7 @@ final class HeldUpgradeTest {
     }
 
     @Test
-    void oneHoldKeepsTheVersionAndTheOldFormatsUntilItIsConfirmed() {
+    void oneHoldKeepsTheVersionUntilItIsConfirmed() {
         hold(2);
         restart(NEW, 2, 1);
         assertThat(scenario.connect(1).query(CONFIRM)).as("node 3 is old").isEqualTo("ERROR 55000");
@@ -65,11 +65,6 @@ final class HeldUpgradeTest {
                 .contains("already at version");
 
         restart(NEW, 2);
-        assertThat(
-                        scenario.world.runUntil(
-                                () -> convertedBytes(2) > 0 || convertedBytes(1) > 0,
-                                Duration.ofMinutes(1)))
-                .isTrue();
         assertThat(scenario.connect(2).query("SELECT count(*) FROM t")).isEqualTo("4");
     }
 
@@ -123,13 +118,6 @@ final class HeldUpgradeTest {
         scenario.world.runFor(Duration.ofSeconds(15));
         assertThat(versions()).containsOnly(OLD.newest());
         assertThat(client.query("SHOW NODES")).as("upgrade_held").containsOnlyOnce("|true|");
-        assertThat(client.query("ALTER SYSTEM SET max_transaction_age = '2h'"))
-                .isEqualTo("ERROR 0A000");
-        assertThat(List.of(1, 2, 3)).allMatch(node -> convertedBytes(node) == 0);
-    }
-
-    private long convertedBytes(int node) {
-        return scenario.metric(node, "quorate_region_converted_bytes_total");
     }
 
     private List<Integer> versions() {

@@ -2,7 +2,6 @@ package io.quorate.tests.sim.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Promise;
 import io.quorate.sim.SimDisk;
 import io.quorate.tests.sim.schema.Scenario.Connection;
@@ -16,13 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /// Partitions in shared storage are converted without a command, beside a running application.
 final class BackgroundUpgradeTest {
-    private static final String TABLE =
-            """
-            CREATE TABLE p (unused int, id int, k int, n int DEFAULT 0, PRIMARY KEY (id, k)) PARTITION BY LIST (k); \
-            ALTER TABLE p DROP unused; CREATE TABLE p_0 PARTITION OF p FOR VALUES IN (0); \
-            CREATE TABLE p_1 PARTITION OF p FOR VALUES IN (1); \
-            INSERT INTO p SELECT i, i % 2 FROM generate_series(1, 10) i\
-            """;
+    private static final String TABLE = "two-partitions";
 
     /// The copy of each odd row takes as many seconds as the table `pace` says.
     private static final String SLOW_INDEX =
@@ -40,8 +33,7 @@ final class BackgroundUpgradeTest {
     private final Scenario scenario = new Scenario();
 
     @BeforeEach
-    void startOldRelease() {
-        scenario.startAs(new VersionRange(2, 2));
+    void followHistoryRetention() {
         scenario.followHistoryRetention();
     }
 
@@ -52,10 +44,7 @@ final class BackgroundUpgradeTest {
 
     @Test
     void writersLoseNothingAndSeeNoError() {
-        Connection client =
-                upgraded(
-                        TABLE
-                                + "; CREATE VIEW v AS TABLE p_0; CREATE ROLE clerk; GRANT SELECT ON p_0 TO clerk; CREATE ROLE keeper; ALTER TABLE p OWNER TO keeper; CREATE TABLE child (id int, k int, FOREIGN KEY (id, k) REFERENCES p)");
+        Connection client = upgraded("dependents");
         List<Connection> writers = Stream.of(1, 2, 3, 1).map(scenario::connect).toList();
         scenario.world.runFor(Duration.ofSeconds(2));
         int rounds = 0;
@@ -156,9 +145,7 @@ final class BackgroundUpgradeTest {
 
     @Test
     void convertsTablesFromTemplatesAndFlashbacks() {
-        scenario.connect(1).run("CREATE DATABASE model");
-        scenario.connect(1, "model").run(TABLE);
-        Connection client = upgraded(TABLE);
+        Connection client = upgraded("template");
         client.run(
                 "ALTER SYSTEM SET history_retention = '1h'; DROP TABLE p; CREATE DATABASE copied TEMPLATE model");
         Connection copied = scenario.connect(3, "copied");
@@ -174,7 +161,8 @@ final class BackgroundUpgradeTest {
 
     @Test
     void anOlderSnapshotNeverFindsThePartitionsEmpty() {
-        Connection client = upgraded(TABLE + "; CREATE TABLE other (id int)");
+        Connection client = upgraded(TABLE);
+        client.run("CREATE TABLE other (id int)");
         List<Connection> old = Stream.of(1, 2, 3).map(scenario::connect).toList();
         old.forEach(each -> each.run("BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE other"));
         client.run("ADMIN UPGRADE PARTITIONS");
@@ -186,8 +174,8 @@ final class BackgroundUpgradeTest {
 
     @Test
     void aTableThatMightFillTheDiskIsReported() {
-        Connection client =
-                upgraded(TABLE + "; ALTER TABLE p ADD t text; UPDATE p SET t = repeat('x', 50000)");
+        Connection client = upgraded(TABLE);
+        client.run("ALTER TABLE p ADD t text; UPDATE p SET t = repeat('x', 50000)");
         for (int node = 1; node <= 3; node++) {
             SimDisk disk = scenario.machine(node).disk();
             disk.limitBytes(1L << 40);
@@ -231,19 +219,19 @@ final class BackgroundUpgradeTest {
     /// A table without partitions does not prevent CREATE PUBLICATION.
     @Test
     void aPublishedTableIsLeftToTheCommandWhichStreamsNoRowAgain() {
-        Connection client = upgraded("CREATE TABLE p (k int PRIMARY KEY) PARTITION BY LIST (k)");
-        client.run(
-                "CREATE PUBLICATION everything FOR ALL TABLES; CREATE TABLE p_1 PARTITION OF p DEFAULT; INSERT INTO p VALUES (1); SELECT pg_create_logical_replication_slot('s', 'pgoutput')");
+        Connection client = upgraded("published");
+        client.run("SELECT pg_create_logical_replication_slot('s', 'pgoutput')");
         await(() -> client.query(WARNINGS).contains("55000"));
         client.run("ADMIN UPGRADE PARTITIONS; INSERT INTO p VALUES (2)");
+        assertThat(client.takeNotices()).anyMatch(notice -> notice.contains("is published"));
         assertThat(
                         client.query(
                                 "SELECT count(*) FROM pg_logical_slot_get_binary_changes('s', NULL, NULL, 'proto_version', '1', 'publication_names', 'everything') WHERE chr(get_byte(data, 0)) = 'I'"))
                 .isEqualTo("1");
     }
 
-    private Connection upgraded(String script) {
-        scenario.connect(1).run(script);
+    private Connection upgraded(String oldData) {
+        scenario.startWith(oldData);
         scenario.upgrade();
         return scenario.connect(2);
     }

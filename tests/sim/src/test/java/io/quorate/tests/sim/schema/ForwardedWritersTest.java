@@ -3,6 +3,7 @@ package io.quorate.tests.sim.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import java.time.Duration;
@@ -47,17 +48,25 @@ final class ForwardedWritersTest {
     }
 
     @Test
-    void nothingIsForwardedWhileANodeMayRunAnOlderRelease() {
+    void duringAnUpgradeStatementsAreForwardedOnlyWithinARelease() {
         try (Scenario scenario = new Scenario()) {
-            scenario.startAs(new VersionRange(2, 3));
-            Connection writer = scenario.connect(2);
-            writer.run("CREATE TABLE t (id serial PRIMARY KEY, v int)");
-            scenario.moveLeaderTo(1);
-            for (int run = 0; run < 20; run++) {
-                writer.pipeline(
-                        List.of("INSERT INTO t (v) VALUES (1)", "INSERT INTO t (v) VALUES (2)"));
-            }
-            assertThat(scenario.metric(2, "quorate_sql_forwarded_total")).isZero();
+            scenario.startAs(new VersionRange(2, 4));
+            scenario.connect(1).run("CREATE TABLE t (id serial PRIMARY KEY, v int)");
+            assertThat(forwardedAfterUpgradeOf(2, scenario)).isZero();
+            assertThat(forwardedAfterUpgradeOf(1, scenario)).isPositive();
+            assertThat(scenario.connect(3).query("SELECT count(*) FROM t")).isEqualTo("80");
         }
+    }
+
+    /// Writes through node 2 to a table that node 1 leads.
+    private static long forwardedAfterUpgradeOf(int node, Scenario scenario) {
+        scenario.cluster().restartAs(new NodeId(node), VersionRange.SUPPORTED);
+        Connection writer = scenario.connect(2);
+        scenario.moveLeaderTo(1);
+        for (int run = 0; run < 20; run++) {
+            writer.pipeline(
+                    List.of("INSERT INTO t (v) VALUES (1)", "INSERT INTO t (v) VALUES (2)"));
+        }
+        return scenario.metric(2, "quorate_sql_forwarded_total");
     }
 }

@@ -29,18 +29,7 @@ final class PartitionUpgradeTest {
 
     @Test
     void goesOnAfterEachLossOfPower() {
-        scenario.startAs(new VersionRange(2, 2));
-        for (String table : TABLES) {
-            scenario.connect(1)
-                    .run(
-                            """
-                            CREATE TABLE @ (id int, k int, PRIMARY KEY (id, k)) PARTITION BY LIST (k); \
-                            CREATE TABLE @_0 PARTITION OF @ FOR VALUES IN (0); \
-                            CREATE TABLE @_1 PARTITION OF @ FOR VALUES IN (1); CREATE INDEX ON @ (k); \
-                            INSERT INTO @ SELECT i, i % 2 FROM generate_series(1, 30) i\
-                            """
-                                    .replace("@", table));
-        }
+        scenario.startWith("two-tables");
         // Version 3 converts nothing by itself.
         scenario.upgradeTo(new VersionRange(2, 3));
         // A writer holds it up between the tables.
@@ -73,15 +62,7 @@ final class PartitionUpgradeTest {
 
     @Test
     void flashbackCopiesPartitionsThatShareTheirStorage() {
-        scenario.startAs(new VersionRange(2, 2));
-        scenario.connect(1)
-                .run(
-                        """
-                        CREATE TABLE p (k int PRIMARY KEY, v int) PARTITION BY LIST (k); \
-                        CREATE TABLE p_0 PARTITION OF p FOR VALUES IN (0); \
-                        CREATE TABLE rest PARTITION OF p DEFAULT; CREATE INDEX ON p (v); \
-                        INSERT INTO p VALUES (0, 5), (1, 6)\
-                        """);
+        scenario.startWith("default-partition");
         scenario.upgrade();
         Connection client = scenario.connect(2);
         client.run("TRUNCATE p");

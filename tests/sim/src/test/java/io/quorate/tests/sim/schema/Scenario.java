@@ -15,6 +15,7 @@ import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Client;
+import io.quorate.sql.script.OldData;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SqlConversation;
@@ -39,6 +40,14 @@ public final class Scenario implements AutoCloseable {
     /// Leaves garbage collection to the engines, which follow `history_retention`. To be called before the first connection.
     void followHistoryRetention() {
         cluster.collectNoGarbage();
+    }
+
+    /// Starts a cluster of version 3 that holds [OldData]. It has to be upgraded before the first connection.
+    public void startWith(String oldData) {
+        startAs(new VersionRange(2, 3));
+        assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
+        Cluster.Node node = cluster.node(new NodeId(1));
+        world.run(node.env(), () -> OldData.load(oldData, node.transactions(), node.tso().meta()));
     }
 
     /// Restarts the nodes as this release, and waits for its cluster version.

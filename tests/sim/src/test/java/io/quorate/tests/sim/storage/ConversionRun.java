@@ -42,6 +42,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One seed: a cluster of version 3 is upgraded node by node under writers, and its stores convert their rows under faults.
+/// The conversion begins under 0.4.0, and each node that crashes comes back as this release.
 final class ConversionRun implements AutoCloseable {
     private static final NodeId RECOVERED = new NodeId(4);
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -100,7 +101,7 @@ final class ConversionRun implements AutoCloseable {
             split();
             world.runFor(Duration.ofMillis(random.between(200, 1_500)));
             assertThat(stores.values()).noneMatch(store -> new VersionEngine(store).usesSections());
-            cluster.restartAs(node, VersionRange.SUPPORTED);
+            cluster.restartAs(node, new VersionRange(3, 4));
             awaitOpen();
         }
         await(

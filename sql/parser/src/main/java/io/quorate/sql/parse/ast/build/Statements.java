@@ -213,37 +213,6 @@ public final class Statements {
         return insertSelected(null, source, target, columns);
     }
 
-    /// As [#copyRows] for the rows that satisfy a condition, and deletes them from the source.
-    public static DataStatement moveRows(
-            QualifiedName source,
-            Expression condition,
-            QualifiedName target,
-            List<String> columns) {
-        DataStatement delete =
-                new DataStatement.Delete(
-                        null,
-                        table(source, null),
-                        List.of(),
-                        condition,
-                        items(columns.stream().map(Expressions::column).toList()),
-                        NO_POSITION);
-        Name moved = new Name("moved", NO_POSITION);
-        With with =
-                new With(
-                        false,
-                        List.of(
-                                new With.CommonTable(
-                                        moved,
-                                        List.of(),
-                                        With.Materialization.DEFAULT,
-                                        delete,
-                                        null,
-                                        null)),
-                        NO_POSITION);
-        return insertSelected(
-                with, new QualifiedName(List.of(moved.text()), NO_POSITION), target, columns);
-    }
-
     /// `CREATE [UNIQUE] INDEX [name] ON table (keys) [INCLUDE (include)] [WHERE predicate]`.
     public static TableStatement.CreateIndex createIndex(
             boolean unique,

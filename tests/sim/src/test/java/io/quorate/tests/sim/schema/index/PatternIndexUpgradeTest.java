@@ -2,7 +2,6 @@ package io.quorate.tests.sim.schema.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import org.junit.jupiter.api.AfterEach;
@@ -21,12 +20,7 @@ final class PatternIndexUpgradeTest {
 
     @Test
     void anOldIndexKeepsItsClassesUntilItIsRebuilt() {
-        scenario.startAs(new VersionRange(2, 3));
-        Connection old = scenario.connect(1);
-        old.run("CREATE TABLE t (id int PRIMARY KEY, s text COLLATE \"en-x-icu\")");
-        old.run("INSERT INTO t VALUES (1, 'é b'); CREATE UNIQUE INDEX words ON t (" + KEY + ")");
-        assertThat(old.query("INSERT INTO t VALUES (2, 'b')")).contains("23505");
-
+        scenario.startWith("ascii-index");
         scenario.upgrade();
         Connection client = scenario.connect(2);
         client.run("SET enable_seqscan = off");

@@ -1,368 +1,105 @@
-# Partitions are names for some rows of a table. Answers are PostgreSQL's.
+-- cluster version 2
 
 create table m (id int, day date not null, note text) partition by range (day); create table m1 partition of m for values from ('2024-01-01') to ('2024-02-01'); create table m2 partition of m for values from ('2024-02-01') to ('2024-03-01')
-----
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
 
 insert into m values (1, '2024-01-05', 'a'), (2, '2024-02-01', 'b'), (3, '2024-02-29', 'c'); select * from m1; select tableoid::regclass, id from m order by id
-----
-INSERT 0 3
-id|day|note
-1|2024-01-05|a
-tableoid|id
-m1|1
-m2|2
-m2|3
 
 insert into m values (4, '2024-03-01', 'd')
-----
-ERROR 23514: no partition of relation "m" found for row
-DETAIL: Failing row contains (4, 2024-03-01, d).
 
 insert into m1 values (4, '2024-02-01', 'd')
-----
-ERROR 23514: new row for relation "m1" violates partition constraint
-DETAIL: Failing row contains (4, 2024-02-01, d).
 
 insert into m1 values (4, '2024-01-31', 'd') returning tableoid::regclass, *; update m set day = '2024-02-02' where id = 4; select tableoid::regclass, id from m where id = 4
-----
-tableoid|id|day|note
-m1|4|2024-01-31|d
-UPDATE 1
-tableoid|id
-m2|4
 
 update m1 set day = '2024-02-02'
-----
-ERROR 23514: new row for relation "m1" violates partition constraint
-DETAIL: Failing row contains (1, 2024-02-02, a).
 
 update m2 set note = note || '!' where id > 2; delete from m2 where id = 2; select * from m order by id; select count(*) from only m; select m2 from m2 order by id
-----
-UPDATE 2
-DELETE 1
-id|day|note
-1|2024-01-05|a
-3|2024-02-29|c!
-4|2024-02-02|d!
-count
-0
-m2
-(3,2024-02-29,c!)
-(4,2024-02-02,d!)
 
 create table m3 partition of m for values from ('2024-02-10') to ('2024-03-10')
-----
-ERROR 42P17: partition "m3" would overlap partition "m2"
 
 create table m3 partition of m for values from ('2024-04-10') to ('2024-04-10')
-----
-ERROR 42P17: empty range bound specified for partition "m3"
-DETAIL: Specified lower bound ('2024-04-10') is greater than or equal to upper bound ('2024-04-10').
 
 create table m3 partition of m for values in ('2024-04-10')
-----
-ERROR 42P16: invalid bound specification for a range partition
 
 create table m3 partition of m for values from ('2024-04-10', 1) to (maxvalue)
-----
-ERROR 42P16: FROM must specify exactly one value per partitioning column
 
 create table mrest partition of m default; insert into m values (9, '2030-01-01', 'later'); select tableoid::regclass from m where id = 9
-----
-CREATE TABLE
-INSERT 0 1
-tableoid
-mrest
 
 create table m4 partition of m default
-----
-ERROR 42P17: partition "m4" conflicts with existing default partition "mrest"
 
 create table m4 partition of m for values from ('2029-01-01') to (maxvalue)
-----
-ERROR 23514: updated partition constraint for default partition "mrest" would be violated by some row
 
 create table m4 partition of m for values from ('2035-01-01') to (maxvalue); drop table m4, mrest; select id from m order by id
-----
-CREATE TABLE
-DROP TABLE
-id
-1
-3
-4
 
 create unique index on m (id)
-----
-ERROR 0A000: unique constraint on partitioned table must include all partitioning columns
-DETAIL: UNIQUE constraint on table "m" lacks column "day" which is part of the partition key.
 
 alter table m add primary key (id, day); alter table m drop column day
-----
-ALTER TABLE
-ERROR 42P16: cannot drop column "day" because it is part of the partition key of relation "m"
 
 alter table m alter column day type text
-----
-ERROR 42P16: cannot alter column "day" because it is part of the partition key of relation "m"
 
 alter table m rename column day to d; select id from m1
-----
-ALTER TABLE
-id
-1
 
 create table l (a text, b int) partition by list (lower(a)); create table lab partition of l for values in ('a', 'b') partition by range (b, a); create table lab1 partition of lab for values from (minvalue, minvalue) to (10, 'b'); create table lab2 partition of lab for values from (10, 'b') to (maxvalue, maxvalue); create table lnull partition of l for values in (null, 'n')
-----
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
 
 insert into l values ('A', 1), ('b', 10), ('a', 10), ('N', 1), (null, 2), ('b', 9); select tableoid::regclass, * from l order by a, b; select tableoid::regclass, * from lab order by a, b
-----
-INSERT 0 6
-tableoid|a|b
-lab1|A|1
-lnull|N|1
-lab1|a|10
-lab1|b|9
-lab2|b|10
-lnull|NULL|2
-tableoid|a|b
-lab1|A|1
-lab1|a|10
-lab1|b|9
-lab2|b|10
 
 insert into l values ('a', null)
-----
-ERROR 23514: no partition of relation "lab" found for row
-DETAIL: Failing row contains (a, null).
 
 insert into l values ('c', 1)
-----
-ERROR 23514: no partition of relation "l" found for row
-DETAIL: Failing row contains (c, 1).
 
 insert into lab1 values ('b', 10)
-----
-ERROR 23514: new row for relation "lab1" violates partition constraint
-DETAIL: Failing row contains (b, 10).
 
 create table lx partition of l for values in ('x', 'n')
-----
-ERROR 42P17: partition "lx" would overlap partition "lnull"
 
 create table k (b int, a text); insert into k values (5, 'k'), (6, 'K'); alter table l attach partition k for values in ('k'); select tableoid::regclass, * from l where b in (5, 6) order by b; select * from k order by 1
-----
-CREATE TABLE
-INSERT 0 2
-ALTER TABLE
-tableoid|a|b
-k|k|5
-k|K|6
-b|a
-5|k
-6|K
 
 create table j (a text, b int); insert into j values ('j', 1); alter table l attach partition j for values in ('i')
-----
-CREATE TABLE
-INSERT 0 1
-ERROR 23514: partition constraint of relation "j" is violated by some row
 
 alter table l detach partition k; select * from k order by b; select count(*) from l; insert into l values ('k', 1)
-----
-ALTER TABLE
-b|a
-5|k
-6|K
-count
-6
-ERROR 23514: no partition of relation "l" found for row
-DETAIL: Failing row contains (k, 1).
 
 alter table l detach partition j
-----
-ERROR 42P01: relation "j" is not a partition of relation "l"
 
 truncate lab1; select * from lab order by b; drop table lab; select * from l order by b; drop table l; select * from lnull
-----
-TRUNCATE TABLE
-a|b
-b|10
-DROP TABLE
-a|b
-N|1
-NULL|2
-k|5
-K|6
-DROP TABLE
-ERROR 42P01: relation "lnull" does not exist
 
 create view v as select * from m1; drop table m1
-----
-CREATE VIEW
-ERROR 2BP01: cannot drop table m1 because other objects depend on it
-DETAIL: view v depends on table m1
-HINT: Use DROP ... CASCADE to drop the dependent objects too.
 
 drop table m cascade; select * from v
-----
-DROP TABLE
-ERROR 42P01: relation "v" does not exist
 
 create table q (a int, b int generated always as (a + 1) stored) partition by list (b)
-----
-ERROR 42P17: cannot use generated column in partition key
-DETAIL: Column "b" is a generated column.
 
 create table q (a int) partition by list (z)
-----
-ERROR 42703: column "z" named in partition key does not exist
 
 create table q (a int) partition by list (a, a)
-----
-ERROR 42P17: cannot use "list" partition strategy with more than one column
 
 create table q (a int unique, b int) partition by list (b)
-----
-ERROR 0A000: unique constraint on partitioned table must include all partitioning columns
-DETAIL: UNIQUE constraint on table "q" lacks column "b" which is part of the partition key.
 
 create table q (a int) partition by magic (a)
-----
-ERROR 22023: unrecognized partitioning strategy "magic"
 
 create table q (a int) partition by range ((1))
-----
-ERROR 42P17: cannot use constant expression as partition key
 
 create table q (a int); create table q1 partition of q for values in (1)
-----
-CREATE TABLE
-ERROR 42P17: "q" is not partitioned
 
 select * from q left join (select 1 as a) s on true; select q.tableoid::regclass from q right join (select 1) s on true
-----
-ERROR 42P01: relation "q" does not exist
 
 create table s (a int, b text) partition by range (a); create table s1 partition of s for values from (minvalue) to (10) partition by list (b); create table s1x partition of s1 for values in ('x', null); create table s2 partition of s default; select relid, parentrelid, isleaf, level from pg_partition_tree('s'); select relid from pg_partition_ancestors('s1x') as t(relid); select pg_partition_root('s1x'), pg_partition_root('s'), pg_get_partkeydef('s'::regclass)
-----
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-relid|parentrelid|isleaf|level
-s|NULL|f|0
-s1|s|f|1
-s2|s|t|1
-s1x|s1|t|2
-relid
-s1x
-s1
-s
-pg_partition_root|pg_partition_root|pg_get_partkeydef
-s|s|RANGE (a)
 
 select relname, relkind, relispartition, pg_get_expr(relpartbound, oid) from pg_class where relname like 's%' and relnamespace = 'public'::regnamespace order by 1; select inhrelid::regclass, inhparent::regclass from pg_inherits where inhparent in ('s'::regclass, 's1'::regclass) order by 1
-----
-relname|relkind|relispartition|pg_get_expr
-s|p|f|NULL
-s1|p|t|FOR VALUES FROM (MINVALUE) TO (10)
-s1x|r|t|FOR VALUES IN ('x', NULL)
-s2|r|t|DEFAULT
-inhrelid|inhparent
-s1|s
-s1x|s1
-s2|s
 
 insert into s values (1, 'x'), (2, 'y')
-----
-ERROR 23514: no partition of relation "s1" found for row
-DETAIL: Failing row contains (2, y).
 
 begin; insert into s values (1, 'x'), (20, 'y'); insert into s (a) values (3) returning tableoid::regclass; savepoint z; drop table s2; select * from s order by a; rollback to z; select * from s2; commit; delete from s where tableoid = 's1x'::regclass; select * from s
-----
-BEGIN
-INSERT 0 2
-tableoid
-s1x
-SAVEPOINT
-DROP TABLE
-a|b
-1|x
-3|NULL
-ROLLBACK
-a|b
-20|y
-COMMIT
-DELETE 2
-a|b
-20|y
 
 create table w (a int, b text, c int); create unique index on w (a, c); create table w1 (b text, c int, a int) partition by list (b); create table w1x (a int, b text, c int); insert into w1x values (1, 'x', 1); alter table w1 attach partition w1x for values in ('x'); create table w1y partition of w1 for values in ('y'); insert into w1 values ('y', 5, 2)
-----
-CREATE TABLE
-CREATE INDEX
-CREATE TABLE
-CREATE TABLE
-INSERT 0 1
-ALTER TABLE
-CREATE TABLE
-INSERT 0 1
 
 drop table w; create table w (a int, b text, c int) partition by range (a); alter table w attach partition w1 for values from (1) to (10); select tableoid::regclass, * from w order by a; select * from w1 order by a
-----
-DROP TABLE
-CREATE TABLE
-ALTER TABLE
-tableoid|a|b|c
-w1x|1|x|1
-w1y|2|y|5
-b|c|a
-x|1|1
-y|5|2
 
 insert into w values (3, 'z', 3)
-----
-ERROR 23514: no partition of relation "w1" found for row
-DETAIL: Failing row contains (3, z, 3).
 
 create unique index w1y_c on w1y (c); insert into w values (3, 'y', 3), (3, 'x', 3)
-----
-CREATE INDEX
-INSERT 0 2
 
 insert into w values (4, 'y', 3)
-----
-ERROR 23505: duplicate key value violates unique constraint "w1y_c"
-DETAIL: Key (c)=(3) already exists.
 
 drop index w1y_c; alter table w detach partition w1; select count(*) from w; select tableoid::regclass, * from w1 order by a, b
-----
-DROP INDEX
-ALTER TABLE
-count
-0
-tableoid|b|c|a
-w1x|x|1|1
-w1y|y|5|2
-w1x|x|3|3
-w1y|y|3|3
 
 insert into w1 values ('z', 1, 1)
-----
-ERROR 23514: no partition of relation "w1" found for row
-DETAIL: Failing row contains (z, 1, 1).
 
 create table p (id int primary key); create table f (a int, id int references p) partition by list (a); create table f1 (a int, id int references p); alter table f attach partition f1 for values in (1)
-----
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-ALTER TABLE

@@ -1,173 +1,75 @@
-# ONLY names a partitioned table without its partitions, so without any row.
+-- cluster version 2
 
 create table reading (region int, val int) partition by list (region)
-----
-CREATE TABLE
 
 create table north partition of reading for values in (7)
-----
-CREATE TABLE
 
 create table south partition of reading for values in (8) partition by range (val)
-----
-CREATE TABLE
 
 create table south_low partition of south for values from (0) to (100)
-----
-CREATE TABLE
 
 insert into reading values (7, 11), (7, 12), (8, 13)
-----
-INSERT 0 3
 
 select count(*) from only reading
-----
-count
-0
 
 table only south
-----
-region|val
 
 select * from only (north) order by val
-----
-region|val
-7|11
-7|12
 
 select * from only reading for update
-----
-region|val
 
 delete from only reading where val = 11
-----
-DELETE 0
 
 delete from only reading
-----
-DELETE 0
 
 delete from only south returning *
-----
-region|val
 
 update only reading set val = 0
-----
-UPDATE 0
 
 update only south s set val = 1 from north where north.val < s.val
-----
-UPDATE 0
 
 with gone as (delete from only reading returning *) select count(*) from gone
-----
-count
-0
 
 merge into only reading r using (values (11)) v(n) on r.val = n when matched then delete
-----
-MERGE 0
 
 merge into only reading r using (values (12)) v(n) on r.val = n when matched then delete when not matched then insert values (8, n)
-----
-MERGE 1
 
 truncate only reading
-----
-ERROR 42809: cannot truncate only a partitioned table
-HINT: Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions directly.
 
 truncate north, only south
-----
-ERROR 42809: cannot truncate only a partitioned table
-HINT: Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions directly.
 
 select * from reading order by 1, 2
-----
-region|val
-7|11
-7|12
-8|12
-8|13
-
-# A view keeps ONLY for its changes and locks. New rows still go to the partitions.
 
 create view bare as select * from only reading where val > 0 with cascaded check option
-----
-CREATE VIEW
 
 create view above as select val from bare
-----
-CREATE VIEW
 
 select * from bare for update
-----
-region|val
 
 update bare set val = 5
-----
-UPDATE 0
 
 delete from above
-----
-DELETE 0
 
 insert into bare values (7, 14)
-----
-INSERT 0 1
 
 select * from reading order by 1, 2
-----
-region|val
-7|11
-7|12
-7|14
-8|12
-8|13
-
-# ONLY changes nothing for a table without partitions, or for a view.
 
 create view whole as select * from reading
-----
-CREATE VIEW
 
 update only whole set val = val + 1 where val = 14
-----
-UPDATE 1
 
 update only north set val = val + 1 where val = 15
-----
-UPDATE 1
 
 delete from only south_low where val = 12
-----
-DELETE 1
 
 select * from reading * order by 1, 2
-----
-region|val
-7|11
-7|12
-7|16
-8|13
 
 begin
-----
-BEGIN
 
 lock table only reading in share mode
-----
-LOCK TABLE
 
 truncate only north
-----
-TRUNCATE TABLE
 
 commit
-----
-COMMIT
 
 select * from reading order by 1, 2
-----
-region|val
-8|13

@@ -1,547 +1,153 @@
-# ATTACH and DETACH PARTITION keep what a table has, or refuse. Answers are PostgreSQL's unless marked.
+-- cluster version 2
 
 create table ledger (k int); insert into ledger values (4); create temp table overview (k int) partition by list (k)
-----
-CREATE TABLE
-INSERT 0 1
-CREATE TABLE
 
 alter table overview attach partition ledger for values in (4)
-----
-ERROR 42809: cannot attach a permanent relation as partition of temporary relation "overview"
 
 create table journal (k int) partition by list (k); create temp table scratch (k int); create materialized view snapshot as select 5 as k
-----
-CREATE TABLE
-CREATE TABLE
-SELECT 1
 
 alter table journal attach partition scratch for values in (1)
-----
-ERROR 42809: cannot attach a temporary relation as partition of permanent relation "journal"
 
 alter table journal attach partition snapshot for values in (5)
-----
-ERROR 42809: ALTER action ATTACH PARTITION cannot be performed on relation "snapshot"
-DETAIL: This operation is not supported for materialized views.
 
 discard temp; select * from ledger; drop table ledger, journal; drop materialized view snapshot
-----
-DISCARD TEMP
-k
-4
-DROP TABLE
-DROP MATERIALIZED VIEW
-
-# Keys and indexes
 
 create table event (id int not null, month int, note text) partition by list (month); create index on event (note); create table event_1 (note text, id int primary key, month int); create index by_note on event_1 (note); create unique index one_note on event_1 (lower(note) desc) include (month) where id > 0; comment on index one_note is 'kept'; comment on table event_1 is 'first'; comment on column event_1.id is 'its key'; insert into event_1 values ('a', 7, 1)
-----
-CREATE TABLE
-CREATE INDEX
-CREATE TABLE
-CREATE INDEX
-CREATE INDEX
-COMMENT
-COMMENT
-COMMENT
-INSERT 0 1
 
 alter table event attach partition event_1 for values in (1); create table event_2 partition of event for values in (2); insert into event values (7, 2, 'a'), (7, 2, 'A')
-----
-ALTER TABLE
-CREATE TABLE
-INSERT 0 2
 
 select indexdef from pg_indexes where tablename = 'event_1' order by indexname; select obj_description('one_note'::regclass), obj_description('event_1'::regclass), col_description('event_1'::regclass, 2)
-----
-indexdef
-CREATE INDEX by_note ON public.event_1 USING btree (note)
-CREATE UNIQUE INDEX event_1_pkey ON public.event_1 USING btree (id)
-CREATE UNIQUE INDEX one_note ON public.event_1 USING btree (lower(note) DESC) INCLUDE (month) WHERE (id > 0)
-obj_description|obj_description|col_description
-kept|first|its key
 
 insert into event values (7, 1, 'b') on conflict do nothing; insert into event values (8, 1, 'A') on conflict do nothing; select * from event_1
-----
-INSERT 0 0
-INSERT 0 0
-note|id|month
-a|7|1
 
 select relid, parentrelid, isleaf, level, pg_partition_root(relid) from pg_partition_tree('event_note_idx') order by 4, relid::text; select count(*) from pg_partition_tree('one_note')
-----
-relid|parentrelid|isleaf|level|pg_partition_root
-event_note_idx|NULL|f|0|event_note_idx
-by_note|event_note_idx|t|1|event_note_idx
-event_2_note_idx|event_note_idx|t|1|event_note_idx
-count
-0
 
 alter table event detach partition event_1; select indexdef from pg_indexes where tablename = 'event_1' order by indexname; select obj_description('one_note'::regclass), obj_description('event_1'::regclass), col_description('event_1'::regclass, 2); select * from event_1; select count(*) from event
-----
-ALTER TABLE
-indexdef
-CREATE INDEX by_note ON public.event_1 USING btree (note)
-CREATE UNIQUE INDEX event_1_pkey ON public.event_1 USING btree (id)
-CREATE UNIQUE INDEX one_note ON public.event_1 USING btree (lower(note) DESC) INCLUDE (month) WHERE (id > 0)
-obj_description|obj_description|col_description
-kept|first|its key
-note|id|month
-a|7|1
-count
-2
 
 insert into event_1 values ('b', 7, 1)
-----
-ERROR 23505: duplicate key value violates unique constraint "event_1_pkey"
-DETAIL: Key (id)=(7) already exists.
 
 insert into event_1 values ('A', 8, 1)
-----
-ERROR 23505: duplicate key value violates unique constraint "one_note"
-DETAIL: Key (lower(note))=(a) already exists.
 
 create table shelf (room int, code int, primary key (room, code)) partition by list (room); create table shelf_low (room int not null, code int primary key)
-----
-CREATE TABLE
-CREATE TABLE
 
 alter table shelf attach partition shelf_low for values in (1, 2)
-----
-ERROR 42P16: multiple primary keys for table "shelf_low" are not allowed
 
 create table shelf_high (like shelf including all); alter index shelf_high_pkey rename to high_key; alter table shelf attach partition shelf_high for values in (9); select conname from pg_constraint where conrelid = 'shelf_high'::regclass
-----
-CREATE TABLE
-ALTER INDEX
-ALTER TABLE
-conname
-high_key
-
-# A key of the default partition follows its bound.
 
 create table event_rest partition of event default; create unique index on event_rest (id); create table event_3 partition of event for values in (3); insert into event values (1, 3), (1, 3), (1, 4); drop table event_2; insert into event values (1, 2) on conflict do nothing; alter table event detach partition event_3; insert into event values (1, 3) on conflict do nothing; select * from event
-----
-CREATE TABLE
-CREATE INDEX
-CREATE TABLE
-INSERT 0 3
-DROP TABLE
-INSERT 0 0
-ALTER TABLE
-INSERT 0 0
-id|month|note
-1|4|NULL
 
 alter table event attach partition event_3 for values in (3); select count(*) from event; select indexname from pg_indexes where tablename = 'event_rest' order by 1; drop table event, event_1, shelf, shelf_low
-----
-ALTER TABLE
-count
-3
-indexname
-event_rest_id_idx
-event_rest_note_idx
-DROP TABLE
-
-# Partitions of partitions
 
 create table trip (km int, mode text) partition by range (km); create table trip_short (junk int, mode text, km int) partition by list (mode); create table trip_foot (junk int, km int, mode text); alter table trip_short attach partition trip_foot for values in ('foot'); create table trip_bike partition of trip_short for values in ('bike'); alter table trip_short drop column junk; create unique index foot_km on trip_foot (km); create index on trip_short (km); comment on table trip_bike is 'two wheels'; grant select on trip_bike to public
-----
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-ALTER TABLE
-CREATE TABLE
-ALTER TABLE
-CREATE INDEX
-CREATE INDEX
-COMMENT
-GRANT
 
 alter table trip attach partition trip_short for values from (0) to (5); create table trip_bus partition of trip_short for values in ('bus'); insert into trip values (3, 'foot'), (3, 'bike'), (3, 'bike'), (3, 'bus'), (3, 'foot') on conflict do nothing; select * from trip_foot, trip_bike, trip_bus
-----
-ALTER TABLE
-CREATE TABLE
-INSERT 0 4
-km|mode|mode|km|mode|km
-3|foot|bike|3|bus|3
-3|foot|bike|3|bus|3
 
 select tablename, indexname from pg_indexes where tablename like 'trip%' order by 1, 2; select obj_description('trip_bike'::regclass), has_table_privilege('public', 'trip_bike', 'select')
-----
-tablename|indexname
-trip_bike|trip_bike_km_idx
-trip_bus|trip_bus_km_idx
-trip_foot|foot_km
-trip_foot|trip_foot_km_idx
-trip_short|trip_short_km_idx
-obj_description|has_table_privilege
-two wheels|t
 
 alter table trip detach partition trip_short; insert into trip_short values ('foot', 3) on conflict do nothing; select tablename, indexname from pg_indexes where tablename like 'trip%' order by 1, 2; select obj_description('trip_bike'::regclass), has_table_privilege('public', 'trip_bike', 'select'); drop table trip, trip_short
-----
-ALTER TABLE
-INSERT 0 0
-tablename|indexname
-trip_bike|trip_bike_km_idx
-trip_bus|trip_bus_km_idx
-trip_foot|foot_km
-trip_foot|trip_foot_km_idx
-trip_short|trip_short_km_idx
-obj_description|has_table_privilege
-two wheels|t
-DROP TABLE
-
-# DETACH keeps constraints, defaults and domains, and gives no identity.
 
 create domain positive as int check (value > 0); create table client (id int primary key); insert into client values (40); create table bill (id int generated always as identity, yr int, client int references client deferrable, cents positive default 5, twice int generated always as (yr * 2) stored) partition by list (yr); create table bill_19 partition of bill for values in (2019); insert into bill (yr, client) values (2019, 40); alter table bill add constraint big check (cents > 9) not valid
-----
-CREATE DOMAIN
-CREATE TABLE
-INSERT 0 1
-CREATE TABLE
-CREATE TABLE
-INSERT 0 1
-ALTER TABLE
 
 begin; set constraints all deferred; delete from client
-----
-BEGIN
-SET CONSTRAINTS
-DELETE 1
-
-# Ours: the foreign key is checked at once, since a deferred check would not find the rows.
 
 alter table bill detach partition bill_19
-----
-ERROR 23503: insert or update on table "bill_19" violates foreign key constraint "bill_client_fkey"
-DETAIL: Key (client)=(40) is not present in table "client".
 
 rollback; alter table bill detach partition bill_19; select * from bill_19; select conname, convalidated from pg_constraint where conrelid = 'bill_19'::regclass order by 1; select column_name, column_default, domain_name, is_identity from information_schema.columns where table_name = 'bill_19' order by ordinal_position
-----
-ROLLBACK
-ALTER TABLE
-id|yr|client|cents|twice
-1|2019|40|5|4038
-conname|convalidated
-big|f
-bill_client_fkey|t
-column_name|column_default|domain_name|is_identity
-id|NULL|NULL|NO
-yr|NULL|NULL|NO
-client|NULL|NULL|NO
-cents|5|positive|NO
-twice|NULL|NULL|NO
 
 insert into bill_19 (yr, cents) values (2019, 10)
-----
-ERROR 23502: null value in column "id" of relation "bill_19" violates not-null constraint
-DETAIL: Failing row contains (null, 2019, null, 10, 4038).
 
 insert into bill_19 values (2, 2019, 41, 10)
-----
-ERROR 23503: insert or update on table "bill_19" violates foreign key constraint "bill_client_fkey"
-DETAIL: Key (client)=(41) is not present in table "client".
 
 delete from client
-----
-ERROR 23503: update or delete on table "client" violates foreign key constraint "bill_client_fkey" on table "bill_19"
-DETAIL: Key (id)=(40) is still referenced from table "bill_19".
 
 update bill_19 set cents = 10; alter table bill attach partition bill_19 for values in (2019); select * from bill
-----
-UPDATE 1
-ALTER TABLE
-id|yr|client|cents|twice
-1|2019|40|10|4038
 
 alter table bill detach partition bill_19 finalize
-----
-ERROR 55000: cannot complete detaching partition "bill_19"
-DETAIL: There's no pending concurrent detach.
 
 alter table if exists nowhere detach partition bill_19; drop table bill; drop domain positive
-----
-NOTICE 00000: relation "nowhere" does not exist, skipping
-ALTER TABLE
-DROP TABLE
-DROP DOMAIN
-
-# What a partition cannot keep
 
 create table fare (zone int, cents int) partition by list (zone); create table own_default (zone int, cents int default 1); create table own_null (zone int, cents int not null); create table own_identity (zone int generated always as identity, cents int); create table own_generated (zone int, cents int generated always as (zone) stored); create table own_check (zone int check (zone > 0), cents int); create table own_reference (zone int references client, cents int); create table own_deferrable (zone int, cents int unique deferrable); create table own_grant (like fare); grant select (zone) on own_grant to public; create table own_sequence (like fare); create sequence counter owned by own_sequence.zone; create table referred (zone int primary key, cents int); create table refers (zone int references referred)
-----
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-GRANT
-CREATE TABLE
-CREATE SEQUENCE
-CREATE TABLE
-CREATE TABLE
-
-# Ours: a partition shares its table's definition.
 
 alter table fare attach partition own_default for values in (1)
-----
-ERROR 0A000: cannot attach table "own_default": a partition cannot keep the default of column "cents"
-HINT: Drop it, or add it to the partitioned table first.
-
-# Ours: a partition shares its table's definition.
 
 alter table fare attach partition own_null for values in (1)
-----
-ERROR 0A000: cannot attach table "own_null": a partition cannot keep NOT NULL of column "cents"
-HINT: Drop it, or add it to the partitioned table first.
-
-# Ours: a partition shares its table's definition.
 
 alter table fare attach partition own_identity for values in (1)
-----
-ERROR 0A000: cannot attach table "own_identity": a partition cannot keep the identity of column "zone"
-HINT: Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY first.
-
-# Ours: a partition shares its table's definition.
 
 alter table fare attach partition own_generated for values in (1)
-----
-ERROR 0A000: cannot attach table "own_generated": a partition cannot keep the generation expression of column "cents"
-HINT: Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION first.
-
-# Ours: a partition shares its table's definition.
 
 alter table fare attach partition own_check for values in (1)
-----
-ERROR 0A000: cannot attach table "own_check": a partition cannot keep constraint "own_check_zone_check"
-HINT: Drop it, or add it to the partitioned table first.
-
-# Ours: a partition shares its table's definition.
 
 alter table fare attach partition own_reference for values in (1)
-----
-ERROR 0A000: cannot attach table "own_reference": a partition cannot keep constraint "own_reference_zone_fkey"
-HINT: Drop it, or add it to the partitioned table first.
-
-# Ours: a partition shares its table's definition.
 
 alter table fare attach partition own_deferrable for values in (1)
-----
-ERROR 0A000: cannot attach table "own_deferrable": a partition cannot keep deferrable constraint "own_deferrable_cents_key"
-HINT: Drop the constraint, or add it to the partitioned table first.
-
-# Ours: a partition shares its table's definition.
 
 alter table fare attach partition own_grant for values in (1)
-----
-ERROR 0A000: cannot attach table "own_grant": a partition cannot keep the privileges on columns
-HINT: Revoke them, and grant them on the partitioned table.
-
-# Ours: a partition shares its table's definition.
 
 alter table fare attach partition own_sequence for values in (1)
-----
-ERROR 0A000: cannot attach table "own_sequence": a partition cannot keep the ownership of sequence "counter"
-HINT: Use ALTER SEQUENCE ... OWNED BY NONE first.
-
-# Ours: a partition shares its table's definition.
 
 alter table fare attach partition referred for values in (1)
-----
-ERROR 0A000: attaching a table that other objects depend on is not supported yet
-DETAIL: constraint refers_zone_fkey on table refers depends on table referred
-HINT: Drop the dependent object first.
 
 create table computed (zone int, cents int generated always as (zone + 1) stored) partition by list (zone)
-----
-CREATE TABLE
 
 alter table computed attach partition own_null for values in (1)
-----
-ERROR 42804: column "cents" in child table must be a generated column
 
 alter table computed attach partition own_generated for values in (1)
-----
-ERROR 42804: column "cents" in child table has a conflicting generation expression
 
 create table fare1 (zone int not null, cents int); alter table fare attach partition fare1 for values in (1)
-----
-CREATE TABLE
-ALTER TABLE
-
-# The order of a dump
 
 create table visit (id integer not null, day int not null) partition by list (day); create sequence visit_id_seq owned by visit.id; create table visit_1 (id integer default nextval('visit_id_seq'::regclass) not null, day int not null); alter table only visit attach partition visit_1 for values in (1); alter table only visit alter id set default nextval('visit_id_seq'::regclass); alter table only visit add primary key (id, day); insert into visit_1 (day) values (1) returning id
-----
-CREATE TABLE
-CREATE SEQUENCE
-CREATE TABLE
-ALTER TABLE
-ALTER TABLE
-ALTER TABLE
-id
-1
-
-# ONLY
 
 alter table only fare add column note text
-----
-ERROR 42P16: column must be added to child tables too
 
 alter table only fare add check (cents > 0)
-----
-ERROR 42P16: constraint must be added to child tables too
 
 alter table only fare drop cents
-----
-ERROR 42P16: cannot drop column from only the partitioned table when partitions exist
-HINT: Do not specify the ONLY keyword.
 
 alter table only fare alter cents type bigint
-----
-ERROR 42P16: type of inherited column "cents" must be changed in child tables too
 
 alter table only fare rename cents to price
-----
-ERROR 42P16: inherited column "cents" must be renamed in child tables too
 
 alter table only fare alter cents set not null
-----
-ERROR 42P16: constraint must be added to child tables too
-DETAIL: Column "cents" of relation "fare1" is not already NOT NULL.
-HINT: Do not specify the ONLY keyword.
 
 alter table only fare add foreign key (cents) references client
-----
-ERROR 42809: cannot use ONLY for foreign key on partitioned table "fare" referencing relation "client"
 
 alter table only visit alter id drop not null
-----
-ERROR 42P16: cannot remove constraint from only the partitioned table when partitions exist
-HINT: Do not specify the ONLY keyword.
-
-# Ours: a partition shares its table's definition.
 
 alter table only visit alter id drop default
-----
-ERROR 0A000: changing the default of only a partitioned table is not supported yet
-HINT: Do not specify the ONLY keyword.
 
 alter table fare add constraint paid check (cents > 0)
-----
-ALTER TABLE
 
 alter table only fare drop constraint paid
-----
-ERROR 42P16: cannot remove constraint from only the partitioned table when partitions exist
-HINT: Do not specify the ONLY keyword.
 
 alter table only fare rename constraint paid to due
-----
-ERROR 42P16: inherited constraint "paid" must be renamed in child tables too
 
 alter table only computed add column note text
-----
-ALTER TABLE
-
-# ON COMMIT
 
 create temp table batch on commit delete rows as select 31 as n
-----
-SELECT 1
 
 select count(*) from batch
-----
-count
-0
 
 create temp table bins (k int) partition by list (k); create temp table emptied (k int) partition by list (k) on commit delete rows; create temp table emptied1 partition of emptied for values in (1) on commit delete rows; insert into emptied values (1)
-----
-CREATE TABLE
-CREATE TABLE
-CREATE TABLE
-INSERT 0 1
 
 select count(*) from emptied
-----
-count
-0
-
-# Ours: a partition shares its table's definition.
 
 create temp table bin5 partition of bins for values in (5) on commit drop
-----
-ERROR 0A000: a partition whose ON COMMIT differs from its table's is not supported yet
-HINT: Give the partitioned table and all its partitions the same ON COMMIT clause.
-
-# Ours: a partition shares its table's definition.
 
 create temp table emptied2 partition of emptied for values in (2)
-----
-ERROR 0A000: a partition whose ON COMMIT differs from its table's is not supported yet
-HINT: Give the partitioned table and all its partitions the same ON COMMIT clause.
 
 create temp table bin6 (k int) on commit delete rows
-----
-CREATE TABLE
-
-# Ours: a partition shares its table's definition.
 
 alter table bins attach partition bin6 for values in (6)
-----
-ERROR 0A000: a partition whose ON COMMIT differs from its table's is not supported yet
-HINT: Give the partitioned table and all its partitions the same ON COMMIT clause.
 
 insert into bin6 values (6); alter table emptied attach partition bin6 for values in (6); insert into emptied values (1); alter table emptied detach partition emptied1
-----
-INSERT 0 1
-ALTER TABLE
-INSERT 0 1
-ALTER TABLE
 
 select count(*) from emptied union all select count(*) from emptied1
-----
-count
-0
-0
 
 create table fare2 partition of fare for values in (2) on commit drop
-----
-ERROR 42P16: ON COMMIT can only be used on temporary tables
-
-# In a transaction that keeps its snapshot, and under a savepoint
 
 create table lap (id int, day int) partition by list (day); create table lap_1 (id int unique, day int); insert into lap_1 values (1, 1)
-----
-CREATE TABLE
-CREATE TABLE
-INSERT 0 1
 
 begin isolation level repeatable read; insert into lap_1 values (2, 1); savepoint s; alter table lap attach partition lap_1 for values in (1); rollback to s; alter table lap attach partition lap_1 for values in (1); insert into lap values (1, 1), (2, 1), (3, 1) on conflict do nothing; commit
-----
-BEGIN
-INSERT 0 1
-SAVEPOINT
-ALTER TABLE
-ROLLBACK
-ALTER TABLE
-INSERT 0 1
-COMMIT
 
 begin isolation level serializable; alter table lap detach partition lap_1; insert into lap_1 values (3, 1), (4, 1) on conflict do nothing; commit; select * from lap_1 order by id
-----
-BEGIN
-ALTER TABLE
-INSERT 0 1
-COMMIT
-id|day
-1|1
-2|1
-3|1
-4|1

@@ -1,0 +1,11 @@
+-- cluster version 2
+
+CREATE TABLE p (k int PRIMARY KEY) PARTITION BY LIST (k)
+
+-- cluster version 3
+
+CREATE PUBLICATION everything FOR ALL TABLES
+
+CREATE TABLE p_1 PARTITION OF p DEFAULT
+
+INSERT INTO p VALUES (1)

@@ -1,0 +1,15 @@
+-- cluster version 3
+
+CREATE TABLE t (id int)
+
+INSERT INTO t VALUES (1), (2)
+
+CREATE FUNCTION f(wanted int) RETURNS int RETURN (SELECT id FROM t WHERE id = wanted)
+
+CREATE TABLE w (a int DEFAULT f(2))
+
+CREATE SCHEMA s
+
+CREATE TABLE s.t AS SELECT 7 AS n
+
+CREATE FUNCTION s.f() RETURNS int RETURN (SELECT n FROM s.t)

@@ -1,0 +1,124 @@
+package io.quorate.tests.sim.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.schema.Scenario;
+import io.quorate.tso.internal.HoldFile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A cluster leaves version 3 only with all nodes stopped, and never against a hold.
+final class RetiredVersionTest {
+    private static final VersionRange OLD = new VersionRange(2, 3);
+    private static final VersionRange NEW = VersionRange.SUPPORTED;
+
+    private final Scenario scenario = new Scenario();
+    private final Cluster cluster = scenario.cluster();
+    private final List<String> refusals = new ArrayList<>();
+
+    @BeforeEach
+    void start() {
+        scenario.startAs(OLD);
+        cluster.onRefusal(error -> refusals.add(error.message() + " " + error.hint()));
+        scenario.connect(1).run("CREATE TABLE t AS SELECT 7 AS n");
+    }
+
+    @AfterEach
+    void close() {
+        scenario.close();
+    }
+
+    @Test
+    void aNewNodeBesideOldOnesIsRefusedAndCanGoBack() {
+        restart(NEW, 1);
+        assertRefused("Stop all nodes");
+        restart(OLD, 1);
+        assertServesAt(3);
+    }
+
+    @Test
+    void aMajorityWaitsForTheLastMemberAndChangesNothing() {
+        scenario.machine(3).kill();
+        restart(NEW, 1, 2);
+        scenario.world.runFor(Duration.ofSeconds(10));
+        restart(OLD, 1, 2, 3);
+        assertServesAt(3);
+    }
+
+    @Test
+    void oneHoldStopsAllNodesUntilItIsReplaced() {
+        hold(2, 3);
+        restart(NEW, 1, 2, 3);
+        assertRefused("--hold-version 4");
+        scenario.world.runFor(Duration.ofSeconds(10));
+        assertThat(cluster.running()).isEmpty();
+        hold(2, 4);
+        restart(NEW, 2);
+        assertServesAt(4);
+        scenario.connect(1).run("ADMIN UPGRADE CLUSTER");
+        assertServesAt(NEW.newest());
+    }
+
+    @Test
+    void aMajorityGoesOnWhenToldToAndTheLateMemberFollows() {
+        hold(1, 4);
+        hold(3, 3);
+        scenario.machine(3).kill();
+        restart(NEW, 1, 2);
+        await(() ->
+                cluster.running().stream().filter(node -> node.env().clusterVersion() == 4).count()
+                        == 2);
+        scenario.world.runFor(Duration.ofSeconds(5));
+        restart(NEW, 3);
+        assertServesAt(4);
+        restart(OLD, 3);
+        assertRefused("the cluster runs at version 4");
+    }
+
+    @Test
+    void theMigrationGoesOnAfterEachLossOfPower() {
+        restart(NEW, 1, 2, 3);
+        for (int millis = 1; millis < 4_000; millis *= 2) {
+            scenario.world.runFor(Duration.ofMillis(millis));
+            Cluster.NODES.forEach(cluster::losePowerAndRestart);
+        }
+        assertServesAt(NEW.newest());
+    }
+
+    private void hold(int node, int version) {
+        Env env = scenario.machine(node).env();
+        scenario.world.run(env, () -> HoldFile.write(env.disk(), version));
+    }
+
+    private void restart(VersionRange release, int... nodes) {
+        for (int node : nodes) {
+            cluster.restartAs(new NodeId(node), release);
+        }
+    }
+
+    private void assertRefused(String remedy) {
+        await(() -> !refusals.isEmpty());
+        assertThat(refusals.removeFirst()).contains(remedy);
+    }
+
+    private void assertServesAt(int version) {
+        assertThat(scenario.connect(3).query("TABLE t")).isEqualTo("7");
+        await(() ->
+                cluster.running().stream()
+                        .allMatch(node -> node.env().clusterVersion() == version));
+        assertThat(refusals).isEmpty();
+    }
+
+    private void await(BooleanSupplier condition) {
+        assertThat(scenario.world.runUntil(condition, Duration.ofMinutes(1))).isTrue();
+    }
+}

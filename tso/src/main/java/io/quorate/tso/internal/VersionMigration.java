@@ -1,0 +1,147 @@
+package io.quorate.tso.internal;
+
+import io.quorate.common.broadcast.Broadcast;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.Service;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.Migration;
+import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.NodeDirectory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Takes a starting node from a retired cluster version to the oldest supported one, before it opens its data.
+///
+/// This release writes the formats of that version at once, so the step cannot be undone. It has three parts:
+///
+/// 1. The node waits until every member runs this release and has no hold on a retired version. A majority would not do,
+///    because a hold is stored only on its own node. Until then the node changes nothing.
+/// 2. It stores the new version in its copy of the cluster map. A member that crashed before this point, or that comes back
+///    late, finds that version on a peer and follows without waiting.
+/// 3. When the first node registers, the oracle's leader raises the version in the replicated map.
+public final class VersionMigration {
+    private static final Logger log = LoggerFactory.getLogger(VersionMigration.class);
+    private static final int TARGET = VersionRange.SUPPORTED.oldest();
+    private static final long ASK_NANOS = 2_000_000_000L;
+    private static final long RETRY_NANOS = 200_000_000L;
+    private static final int RETRIES_PER_NOTICE = 25;
+
+    /// A node consents by answering. Releases up to 0.4.0 lack the service.
+    static final Service<Boolean, Boolean> CONSENT =
+            new Service<>(
+                    "migration-consent",
+                    Codecs.versioned(1, Codecs.NOTHING),
+                    Codecs.versioned(1, Codecs.NOTHING));
+
+    private final Env env;
+    private final NodeDirectory directory;
+    private final Service<Boolean, ClusterMap> describe;
+
+    /// @param env the machine's, from before the node has found its cluster
+    /// @param describe gives a running node's map. This node serves it only after [#run], so an answer with a retired version
+    ///     comes from an earlier release
+    public VersionMigration(
+            Env env, NodeDirectory directory, Service<Boolean, ClusterMap> describe) {
+        this.env = env;
+        this.directory = directory;
+        this.describe = describe;
+    }
+
+    /// The error for a start beside a node that still runs at the map's retired version.
+    public static QuorateException refusalBeside(ClusterMap running) {
+        return new QuorateException(
+                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "other nodes run at cluster version %d, but an upgrade node by node needs version %d"
+                                .formatted(running.version(), TARGET))
+                .withHint(
+                        "Stop all nodes, then start them all with this release. To avoid the outage, upgrade to release 0.4.0 first, and confirm that upgrade if it is held.");
+    }
+
+    /// Returns once the node is at a supported version, which may take any time. Throws 55000 if it holds the retired version,
+    /// or if another node still runs at it.
+    public void run() {
+        ClusterMap map = directory.map();
+        if (!map.isRetired()) {
+            consent();
+            return;
+        }
+        int held = HoldFile.read(env.disk());
+        boolean isHeld = map.version() <= held && held < TARGET;
+        if (isHeld && !hasPeerMigrated()) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "node %d holds the cluster at version %d, but this release supports version %s"
+                                    .formatted(env.node().value(), held, VersionRange.SUPPORTED))
+                    .withHint(
+                            "To give up that hold, and with it the way back, start the node with --hold-version %d. Or run ADMIN UPGRADE CLUSTER under release 0.4.0."
+                                    .formatted(TARGET));
+        }
+        consent();
+        awaitMembers(VersionRange.SUPPORTED.contains(held));
+        directory.leaveRetiredVersion();
+        log.warn(
+                "migration done, there is no way back step={} from={} to={} ended_hold={}",
+                Migration.CLUSTER_VERSION,
+                map.version(),
+                TARGET,
+                isHeld);
+    }
+
+    private void consent() {
+        env.network().serve(CONSENT, (_, _) -> true);
+    }
+
+    /// @param isOrdered whether the operator has named a supported version, which stands in for the consent of a minority
+    private void awaitMembers(boolean isOrdered) {
+        for (int retries = 1; !hasPeerMigrated(); retries++) {
+            List<NodeId> missing = new ArrayList<>(others());
+            missing.removeAll(askOthers(CONSENT).keySet());
+            if (missing.isEmpty()) {
+                return;
+            }
+            if (isOrdered && 2 * missing.size() < directory.members().size()) {
+                log.warn(
+                        "migrating without some members, which ends any hold of theirs nodes={}",
+                        missing);
+                return;
+            }
+            if (retries % RETRIES_PER_NOTICE == 0) {
+                log.warn(
+                        "waiting until all members run this release; to go on without a lost one, start with --hold-version {} missing={}",
+                        TARGET,
+                        missing);
+            }
+            env.tasks().sleepNanos(RETRY_NANOS);
+        }
+    }
+
+    /// Whether a running member is at a supported version. Throws if those that run are all at a retired one.
+    private boolean hasPeerMigrated() {
+        List<ClusterMap> running =
+                askOthers(describe).values().stream()
+                        .filter(map -> map.id() == directory.map().id())
+                        .toList();
+        if (running.isEmpty()) {
+            return false;
+        }
+        if (running.stream().allMatch(ClusterMap::isRetired)) {
+            throw refusalBeside(running.getFirst());
+        }
+        return true;
+    }
+
+    private <R> Map<NodeId, R> askOthers(Service<Boolean, R> service) {
+        return new Broadcast<>(env, service, ASK_NANOS).ask(others(), true);
+    }
+
+    private List<NodeId> others() {
+        return directory.members().stream().filter(node -> !node.equals(env.node())).toList();
+    }
+}
