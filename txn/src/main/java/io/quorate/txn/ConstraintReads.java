@@ -2,8 +2,8 @@ package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
@@ -38,7 +38,7 @@ record ConstraintReads(
             try {
                 return view.at(latest, () -> visible.showingAll(check));
             } catch (QuorateException error) {
-                if (error.code() != ErrorCode.NEWER_ROW) {
+                if (Restart.of(error) != Restart.NEWER_ROW) {
                     throw error;
                 }
             }
@@ -120,7 +120,7 @@ record ConstraintReads(
         try {
             check.run();
         } catch (QuorateException error) {
-            if (!writes.isBlind() || error.code() != ErrorCode.NEWER_ROW) {
+            if (!writes.isBlind() || Restart.of(error) != Restart.NEWER_ROW) {
                 throw error;
             }
             this.<@Nullable Void>atLatest(() -> {

@@ -2,8 +2,8 @@ package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.region.api.RowLock;
 import io.quorate.txn.Snapshots.Snapshot;
 import io.quorate.txn.api.Isolation;
@@ -88,7 +88,7 @@ final class CursorView implements TxnStatement.InternalView {
                 return view.<@Nullable LatestRow>at(
                         snapshot, () -> tryLock(key, mode, wait, refreshes));
             } catch (QuorateException error) {
-                if (error.code() != ErrorCode.NEWER_ROW) {
+                if (Restart.of(error) != Restart.NEWER_ROW) {
                     throw error;
                 }
                 Cancellation.check();

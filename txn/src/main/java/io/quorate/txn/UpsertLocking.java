@@ -2,8 +2,8 @@ package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
@@ -97,7 +97,7 @@ final class UpsertLocking implements UpsertLocks {
             locking.outsideRun(() -> view.runAt(snapshot, lookup));
             return true;
         } catch (QuorateException error) {
-            if (error.code() != ErrorCode.NEWER_ROW) {
+            if (Restart.of(error) != Restart.NEWER_ROW) {
                 throw error;
             }
             return false;
