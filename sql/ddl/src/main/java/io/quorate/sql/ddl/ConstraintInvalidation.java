@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.ObjectStatement;
@@ -48,7 +49,7 @@ final class ConstraintInvalidation {
             throw Principal.refusal("permission denied: \"pg_constraint\" is a system catalog")
                     .withDetail("Only foreign keys can be marked as not validated.");
         }
-        changes.lockAgainstChanges(table);
+        changes.lock(DdlLock.ONLINE, table);
         List<ForeignKeyDescriptor> keys =
                 table.foreignKeys().stream()
                         .map(key -> key.oid() == oid ? key.withValidated(false) : key)

@@ -37,6 +37,7 @@ import io.quorate.sql.ddl.routine.OperatorChanges;
 import io.quorate.sql.ddl.routine.RangeBuilder;
 import io.quorate.sql.ddl.routine.RoutineChanges;
 import io.quorate.sql.ddl.routine.RoutineSession;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -123,7 +124,7 @@ public final class DdlExecutor {
         }
         SchemaTransaction changes = session.changes();
         // Nobody may go on deleting what the new table will refer to without looking there.
-        changes.blockWrites(Relations.referencedTables(statement, session));
+        changes.lock(DdlLock.EXTEND, Relations.referencedTables(statement, session));
         Schema schema = changes.known();
         String schemaName = schemaFor(statement.name(), statement.persistence(), session);
         String name = statement.name().last();
@@ -244,9 +245,9 @@ public final class DdlExecutor {
         TableDescriptor table = table(statement.table(), session);
         if (statement.ifNotExists()) {
             if (isOnline) {
-                session.changes().lockAgainstChanges(table);
+                session.changes().lock(DdlLock.ONLINE, table);
             } else {
-                session.changes().lockAgainstWrites(List.of(table));
+                session.changes().lock(DdlLock.KEEP_ROWS, table);
             }
         }
         if (statement.unique()) {
@@ -335,7 +336,7 @@ public final class DdlExecutor {
 
         if (original instanceof TableDescriptor table
                 && statement.actions().stream().anyMatch(DdlExecutor::needsStrongestLock)) {
-            session.changes().lockToAlter(table);
+            session.changes().lock(DdlLock.MAY_ALTER, table);
         }
         AlterPasses passes =
                 new AlterPasses(
@@ -656,7 +657,7 @@ public final class DdlExecutor {
         addReferring(targets, statement.cascade(), session);
         targets.values().forEach(target -> session.refusePending(target, "TRUNCATE TABLE"));
         SchemaTransaction changes = session.changes();
-        changes.takeOverToDiscard(targets.values());
+        changes.lock(DdlLock.DISCARD, targets.values());
         targets.values().forEach(target -> session.fireTruncate(target, true));
         for (TableDescriptor target : targets.values()) {
             TableDescriptor table = changes.known().table(target.oid());

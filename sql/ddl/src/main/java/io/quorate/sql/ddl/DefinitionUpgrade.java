@@ -20,6 +20,7 @@ import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -81,7 +82,7 @@ public final class DefinitionUpgrade {
         Schema known = changes.known();
         List<TableDescriptor> tables =
                 known.tables().stream().filter(table -> bound(table) != table).toList();
-        changes.takeOver(tables);
+        changes.lock(DdlLock.ALTER, tables);
         for (TypeDescriptor type : known.types()) {
             if (type instanceof DomainType old
                     && !bound(old).equals(old)

@@ -18,6 +18,7 @@ import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
@@ -202,7 +203,7 @@ final class Drops {
             run();
             return null;
         }
-        changes.lockAgainstChanges(table);
+        changes.lock(DdlLock.ONLINE, table);
         IndexDescriptor index = found.index();
         new Cascade(List.of(relation(index.oid())), session).check(false);
         if (index.isBeingBuilt()) {

@@ -8,12 +8,12 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.ObjectStatement.RefreshMaterializedView;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.Arrays;
-import java.util.List;
 
 /// REFRESH MATERIALIZED VIEW. A view is filled under a number that
 /// nobody reads yet, and those who read it see the old answer until the change commits, CONCURRENTLY or
@@ -33,9 +33,9 @@ final class MaterializedViews {
         }
         if (statement.concurrently()) {
             refuseConcurrently(statement, found, query);
-            session.changes().takeOverToRefresh(found);
+            session.changes().lock(DdlLock.REFRESH, found);
         } else {
-            session.changes().takeOverToDiscard(List.of(found));
+            session.changes().lock(DdlLock.DISCARD, found);
         }
         TableDescriptor refreshed =
                 found.withStorage(meta.allocateIds(1))

@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.TableChanges;
@@ -81,14 +82,14 @@ public final class Namespaces {
             throw DdlErrors.unsupported("renaming schema " + from, 0);
         }
         DdlErrors.refuseReservedSchema(to);
-        changes.takeOver(tablesIn(found, known));
+        changes.lock(DdlLock.ALTER, tablesIn(found, known));
         Schema locked = changes.known();
         DdlErrors.requireSchema(from, locked, 0);
         if (locked.hasNamespace(to)) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_SCHEMA, "schema \"" + to + "\" already exists");
         }
-        changes.takeOver(tablesIn(found, locked));
+        changes.lock(DdlLock.ALTER, tablesIn(found, locked));
         for (TableDescriptor table : tablesIn(found, changes.known())) {
             Partitioning parts = table.partitioning();
             changes.put(
@@ -188,7 +189,7 @@ public final class Namespaces {
     /// Its indexes and the sequences it owns go with it.
     private static void moveTable(TableDescriptor found, String to, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        changes.takeOver(List.of(found));
+        changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = TableChanges.current(changes, found);
         Schema locked = changes.known();
         refuseTaken(locked, to, table.name());

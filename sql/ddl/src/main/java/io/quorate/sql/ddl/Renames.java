@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ConstraintChanges;
@@ -15,7 +16,6 @@ import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
-import java.util.List;
 
 /// ALTER … RENAME TO and SET SCHEMA, of whatever kind of relation.
 final class Renames {
@@ -80,7 +80,7 @@ final class Renames {
         SchemaTransaction changes = session.changes();
         refuseTaken(changes.known(), found.schema(), to);
 
-        changes.takeOver(List.of(found));
+        changes.lock(DdlLock.ALTER, found);
         refuseTaken(changes.known(), found.schema(), to);
         changes.put(TableChanges.current(changes, found).withName(to));
     }
@@ -96,7 +96,7 @@ final class Renames {
             TableDescriptor found, String from, String to, DdlSession session) {
         SchemaTransaction changes = session.changes();
         refuseTaken(changes.known(), found.schema(), to);
-        changes.takeOver(List.of(found));
+        changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = TableChanges.current(changes, found);
         changes.put(ConstraintChanges.renamedIndex(table, from, to));
     }

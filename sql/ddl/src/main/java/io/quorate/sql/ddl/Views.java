@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
@@ -46,12 +47,14 @@ final class Views {
         Schema schema = changes.known();
         String name = statement.name().last();
         BoundView bound = session.definitions().view(statement.query());
-        bound.query().sources().forEach(source -> changes.lockToRead(source.oid()));
+        bound.query()
+                .sources()
+                .forEach(source -> changes.lock(DdlLock.KEEP_DEFINITION, source.oid()));
         List<ViewColumn> columns = columns(statement, bound.columns(), session);
         String schemaName = placeOf(bound, name, place, session);
         ViewDescriptor before = existing(statement, schemaName, schema);
         if (before != null) {
-            changes.lockToAlter(before);
+            changes.lock(DdlLock.MAY_ALTER, before);
             checkReplacement(before, columns, schema);
         }
         ViewDescriptor view =
@@ -108,7 +111,7 @@ final class Views {
 
     /// ALTER VIEW with SET or RESET of options.
     static void changeOptions(ViewDescriptor found, AlterAction action, DdlSession session) {
-        session.changes().lockToAlter(found);
+        session.changes().lock(DdlLock.MAY_ALTER, found);
         ViewDescriptor view = current(found, session);
         ViewDescriptor changed =
                 action instanceof AlterAction.SetStorage set

@@ -13,6 +13,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.ddl.schema.DdlLock;
+import io.quorate.sql.ddl.schema.SchemaLoads;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
 import io.quorate.sql.exec.CompiledPlan;
@@ -271,10 +273,10 @@ public final class SubscriberSession implements AutoCloseable {
     private static void renewIfEmpty(
             SubscribedTable target, List<ColumnDescriptor> columns, SchemaTransaction changes) {
         TableDescriptor table = target.in(changes.known());
-        if (SchemaTransaction.isLoadable(table.withoutDefaultsOf(columns), changes.known(), true)
+        if (SchemaLoads.isLoadable(table.withoutDefaultsOf(columns), changes.known(), true)
                 && table.indexes().stream().allMatch(IndexDescriptor::isValid)
                 && isEmpty(table, changes)) {
-            changes.takeOver(List.of(table));
+            changes.lock(DdlLock.ALTER, table);
             if (isEmpty(table, changes)) {
                 changes.empty(target.in(changes.known()), changes.newId());
             }

@@ -168,7 +168,7 @@ public final class Backfill {
 
                     @Override
                     public KeySink newSink(Workspace memory) {
-                        return changes.newSink(memory);
+                        return changes.loads().newSink(memory);
                     }
                 };
         run(mapping, owner, estimateRows(source));
@@ -295,8 +295,12 @@ public final class Backfill {
     }
 
     private TableLoad newLoad(TableRows rows, List<IndexDescriptor> indexes) {
-        return changes.newLoad(
-                rows, indexes, workspace, (index, row, _) -> duplicate(rows.table(), index, row));
+        return changes.loads()
+                .newLoad(
+                        rows,
+                        indexes,
+                        workspace,
+                        (index, row, _) -> duplicate(rows.table(), index, row));
     }
 
     public QuorateException duplicate(

@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.collation.IndexCollations;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ public final class IndexRebuilds {
         if (indexed.isEmpty()) {
             return;
         }
-        session.changes().blockWritesAndRowLocks(indexed);
+        session.changes().lock(DdlLock.REBUILD, indexed);
         for (TableDescriptor table : indexed) {
             rebuildSecondary(current(table, session), _ -> true, session);
         }
@@ -44,7 +45,7 @@ public final class IndexRebuilds {
 
     /// The primary index holds the rows, so rebuilding it rewrites the table with all its indexes.
     public void rebuildIndex(TableDescriptor found, String name, DdlSession session) {
-        session.changes().takeOver(List.of(found));
+        session.changes().lock(DdlLock.ALTER, found);
         TableDescriptor table = current(found, session);
         if (table.primary().name().equals(name)) {
             TableRewrites.rekey(table, table, session);
@@ -60,7 +61,7 @@ public final class IndexRebuilds {
     /// @param indexOid 0 for the index of the hidden row ids
     /// @param buckets 0 for none
     public void reshard(TableDescriptor found, long indexOid, int buckets, DdlSession session) {
-        session.changes().takeOver(List.of(found));
+        session.changes().lock(DdlLock.ALTER, found);
         TableDescriptor table = current(found, session);
         IndexDescriptor index =
                 table.primary().oid() == indexOid ? table.primary() : table.index(indexOid);

@@ -46,8 +46,8 @@ final class TemplateCopy {
         }
         // The transaction's snapshot moves only at the end, so all tables are read at one
         // timestamp.
-        changes.admitReads(objects.tables().values());
-        PageWriter target = changes.newPageWriter(session.workspace());
+        changes.locks().admitReads(objects.tables().values());
+        PageWriter target = changes.loads().newPageWriter(session.workspace());
         for (TableDescriptor table : objects.tables().values()) {
             KeyCopies.copy(transaction, table, copyOf(table.oid(), copies.tables()), target);
         }

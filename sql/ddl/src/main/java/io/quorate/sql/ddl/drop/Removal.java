@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.ddl.backfill.TableRewrites;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -73,10 +74,10 @@ final class Removal {
         for (TableDescriptor table : dropped) {
             Hierarchy.parents(table, changes.known()).stream()
                     .filter(parent -> !objects.containsKey(parent.oid()))
-                    .forEach(changes::changeChildrenExclusively);
+                    .forEach(each -> changes.lock(DdlLock.childrenExclusivelyOf(each), each));
         }
-        changes.takeOverToDiscard(dropped);
-        changes.takeOver(tables(parts.keySet()));
+        changes.lock(DdlLock.DISCARD, dropped);
+        changes.lock(DdlLock.ALTER, tables(parts.keySet()));
     }
 
     /// Returns the current descriptors of the tables among the oids, parents before their partitions.

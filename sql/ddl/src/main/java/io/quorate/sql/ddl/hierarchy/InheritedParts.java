@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ConstraintChanges;
@@ -283,7 +284,7 @@ final class InheritedParts {
                     Check.present(
                             changes.known().table(key.referencedTable()),
                             "a referenced table exists");
-            changes.blockWrites(Hierarchy.withPartitions(referenced, changes.known()));
+            changes.lock(DdlLock.EXTEND, Hierarchy.withPartitions(referenced, changes.known()));
             ForeignKeys.validate(like, partition, current(referenced), session);
         }
         String columns =

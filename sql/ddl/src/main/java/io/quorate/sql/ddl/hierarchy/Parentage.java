@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.part.Partitioning.Bound;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ForeignKeys;
@@ -62,7 +63,7 @@ public final class Parentage {
             if (parents.stream().anyMatch(each -> each.oid() == parent.oid())) {
                 throw ParentRules.inheritedTwice(parent);
             }
-            changes.changeChildrenExclusively(parent);
+            changes.lock(DdlLock.childrenExclusivelyOf(parent), parent);
             parents.add(current(parent));
         }
         return parents;
@@ -120,7 +121,7 @@ public final class Parentage {
         TableDescriptor table = ParentRules.table(attach.table(), session);
         ParentRules.requireAttachable(table, found, changes.known());
         ParentRules.requireAlike(table, found, changes.known(), session.definitions());
-        changes.changeChildrenOf(found);
+        changes.lock(DdlLock.childrenOf(found), found);
         takeOverTree(table);
         join(current(table), current(found), attach.bound());
     }
@@ -162,7 +163,7 @@ public final class Parentage {
         }
         parent.checks().forEach(check -> parts.giveCheck(check, table, false));
         parts.giveKeys(parent, table);
-        changes.lockAgainstWrites(referringTo(current(table)));
+        changes.lock(DdlLock.KEEP_ROWS, referringTo(current(table)));
         new TriggerClones(session).attach(parent, table);
     }
 
@@ -198,10 +199,10 @@ public final class Parentage {
 
     public void detach(TableDescriptor parent, AlterAction.DetachPartition detach) {
         TableDescriptor table = partitionToDetach(parent, detach);
-        changes.changeChildrenExclusively(parent);
+        changes.lock(DdlLock.childrenExclusivelyOf(parent), parent);
         takeOverUnreferenced(table);
         lockReferenced(parent);
-        referringTo(table).forEach(changes::lockToAlter);
+        referringTo(table).forEach(each -> changes.lock(DdlLock.MAY_ALTER, each));
         release(current(table), parent);
     }
 
@@ -211,7 +212,7 @@ public final class Parentage {
         for (ForeignKeyDescriptor key : parent.foreignKeys()) {
             TableDescriptor referenced =
                     Check.present(schema.table(key.referencedTable()), "a referenced table exists");
-            changes.lockAgainstWrites(Hierarchy.withPartitions(referenced, schema));
+            changes.lock(DdlLock.KEEP_ROWS, Hierarchy.withPartitions(referenced, schema));
         }
     }
 
@@ -228,7 +229,7 @@ public final class Parentage {
     public List<TableDescriptor> detachConcurrently(
             TableDescriptor parent, AlterAction.DetachPartition detach) {
         TableDescriptor table = partitionToDetach(parent, detach);
-        changes.changeChildrenOf(parent);
+        changes.lock(DdlLock.childrenOf(parent), parent);
         List<TableDescriptor> tree = Hierarchy.tree(table, changes.known());
         // Rows that refer to it have to be searched for, and a deferred check would no longer look
         // into it.
@@ -236,7 +237,7 @@ public final class Parentage {
                 || parent.foreignKeys().stream().anyMatch(key -> key.deferral().isDeferrable())) {
             takeOverUnreferenced(table);
         } else {
-            tree.forEach(changes::lockAgainstChanges);
+            tree.forEach(each -> changes.lock(DdlLock.ONLINE, each));
         }
         List<TableDescriptor> before = tree.stream().map(this::current).toList();
         CheckDescriptor check = BoundChecks.replacing(current(table), session);
@@ -274,7 +275,9 @@ public final class Parentage {
         for (Schema.Reference reference : Hierarchy.referencesAbove(table, changes.known())) {
             // A transaction that keeps its snapshot must see all referring rows.
             if (changes.keepsSnapshot()) {
-                changes.blockWrites(Hierarchy.withPartitions(reference.table(), changes.known()));
+                changes.lock(
+                        DdlLock.EXTEND,
+                        Hierarchy.withPartitions(reference.table(), changes.known()));
             }
             ForeignKeys.requireUnreferenced(
                     current(table),
@@ -298,7 +301,7 @@ public final class Parentage {
         TableDescriptor parent = ParentRules.table(inherit.parent(), session);
         ParentRules.requireInheritable(parent);
         ParentRules.requireSamePersistence("attach", found.schema(), parent);
-        changes.changeChildrenOf(parent);
+        changes.lock(DdlLock.childrenOf(parent), parent);
         takeOverTree(found);
         TableDescriptor table = current(found);
         ParentRules.refuseCycle(table, parent, changes.known());
@@ -324,8 +327,8 @@ public final class Parentage {
                     "relation \"%s\" is not a parent of relation \"%s\""
                             .formatted(parent.name(), table.name()));
         }
-        changes.changeChildrenOf(parent);
-        changes.takeOver(List.of(table));
+        changes.lock(DdlLock.childrenOf(parent), parent);
+        changes.lock(DdlLock.ALTER, table);
         release(current(table), parent);
     }
 
@@ -360,7 +363,7 @@ public final class Parentage {
 
     private void takeOverTree(TableDescriptor table) {
         List<TableDescriptor> tree = Hierarchy.tree(table, changes.known());
-        changes.takeOver(tree);
+        changes.lock(DdlLock.ALTER, tree);
         tree.forEach(each -> session.refusePending(each, "ALTER TABLE"));
     }
 

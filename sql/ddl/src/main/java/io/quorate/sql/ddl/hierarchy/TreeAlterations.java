@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.ddl.region.PlacementOptions;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ColumnChanges;
@@ -129,7 +130,7 @@ public final class TreeAlterations {
     /// Takes over the table and, without ONLY, those below it, all at once.
     private List<TableDescriptor> takeOver(TableDescriptor table) {
         List<TableDescriptor> all = only ? List.of(table) : Hierarchy.tree(table, changes.known());
-        changes.takeOver(all);
+        changes.lock(DdlLock.ALTER, all);
         all.stream().skip(1).forEach(each -> session.refusePending(each, "ALTER TABLE"));
         return all;
     }
@@ -206,7 +207,7 @@ public final class TreeAlterations {
                             "cannot drop column from only the partitioned table when partitions exist")
                     .withHint(HINT);
         }
-        changes.takeOver(Hierarchy.tree(table, changes.known()));
+        changes.lock(DdlLock.ALTER, Hierarchy.tree(table, changes.known()));
         takeOver(table);
         dropColumn(name, drop.cascade(), table);
     }
@@ -259,7 +260,7 @@ public final class TreeAlterations {
         refuseInherited("rename", name, table);
         refuseOtherParents("rename", name, table);
         List<TableDescriptor> all = Hierarchy.tree(table, changes.known());
-        changes.takeOver(all);
+        changes.lock(DdlLock.ALTER, all);
         alterAll(List.of(rename), all);
     }
 
@@ -404,7 +405,7 @@ public final class TreeAlterations {
             throw invalid(REMOVED).withHint(HINT);
         }
         List<TableDescriptor> tree = Hierarchy.tree(table, changes.known());
-        changes.takeOver(tree);
+        changes.lock(DdlLock.ALTER, tree);
         tree.forEach(each -> session.refusePending(each, "ALTER TABLE"));
         if (isCheck) {
             dropCheck(drop, table);
@@ -442,7 +443,7 @@ public final class TreeAlterations {
                             .formatted(name));
         }
         List<TableDescriptor> tree = Hierarchy.tree(table, changes.known());
-        changes.takeOver(tree);
+        changes.lock(DdlLock.ALTER, tree);
         alterAll(List.of(rename), tree);
         if (tree.stream()
                 .anyMatch(each ->
@@ -478,7 +479,7 @@ public final class TreeAlterations {
                     .withHint("You may alter the constraint it derives from, instead.");
         }
         List<TableDescriptor> tree = Hierarchy.withPartitions(table, changes.known());
-        changes.takeOver(tree);
+        changes.lock(DdlLock.ALTER, tree);
         tree.forEach(each -> session.refusePending(each, "ALTER TABLE"));
         withCopies(ConstraintChanges.oidOf(name, table), table)
                 .forEach((each, copy) ->

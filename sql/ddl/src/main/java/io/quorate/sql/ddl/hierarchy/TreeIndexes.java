@@ -11,6 +11,7 @@ import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.HashSharding;
@@ -47,7 +48,7 @@ public final class TreeIndexes {
         if (statement.only() || isSkipped || (isOnline && !changes.temporary().has(table))) {
             return indexes.create(statement, table, isOnline, session);
         }
-        changes.blockWrites(Hierarchy.tree(table, changes.known()));
+        changes.lock(DdlLock.EXTEND, Hierarchy.tree(table, changes.known()));
         TableDescriptor before = TableChanges.current(changes, table);
         indexes.create(statement, before, false, session);
         parts.handDown(before);
@@ -65,7 +66,7 @@ public final class TreeIndexes {
                 || !partition.inheritance().parents().contains(parent.oid())) {
             return null;
         }
-        changes.lockAgainstChanges(partition);
+        changes.lock(DdlLock.ONLINE, partition);
         return parts.adoptIndex(index, parent, partition, true)
                 ? null
                 : new Target(partitionOid, parts.copyIndex(index, parent, partition, true));
@@ -125,8 +126,8 @@ public final class TreeIndexes {
                                     parent.table().name(),
                                     child.index().name()));
         }
-        changes.lockAgainstChanges(parent.table());
-        changes.lockAgainstChanges(child.table());
+        changes.lock(DdlLock.ONLINE, parent.table());
+        changes.lock(DdlLock.ONLINE, child.table());
         parts.link(child.table(), child.index().oid(), parent.index().oid());
     }
 
@@ -142,7 +143,7 @@ public final class TreeIndexes {
             return false;
         }
         TableDescriptor root = find(name).table();
-        changes.takeOver(Hierarchy.withPartitions(root, changes.known()));
+        changes.lock(DdlLock.ALTER, Hierarchy.withPartitions(root, changes.known()));
         Found found = find(name);
         for (Target each : withCopies(found.table(), found.index(), changes.known())) {
             TableDescriptor table =

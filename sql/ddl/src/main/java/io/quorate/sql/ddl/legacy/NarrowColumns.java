@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -101,7 +102,7 @@ final class NarrowColumns {
     static void widen(TableDescriptor table, List<ColumnDescriptor> narrow, DdlSession session) {
         requireUnchanged(table, session);
         SchemaTransaction changes = session.changes();
-        changes.takeOver(List.of(table));
+        changes.lock(DdlLock.ALTER, table);
         TableDescriptor before = TableChanges.current(changes, table);
         List<ColumnDescriptor> columns = new ArrayList<>(before.columns());
         columns.replaceAll(

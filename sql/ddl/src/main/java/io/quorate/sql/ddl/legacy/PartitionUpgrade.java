@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.TableChanges;
@@ -83,7 +84,7 @@ public final class PartitionUpgrade {
         for (TablePart part : TablePart.of(table)) {
             new DependencyGraph(schema)
                     .readersOf(part.oid())
-                    .forEach(view -> session.changes().lockToAlter(view.relation()));
+                    .forEach(view -> session.changes().lock(DdlLock.MAY_ALTER, view.relation()));
         }
         run(table, session);
     }
@@ -94,7 +95,7 @@ public final class PartitionUpgrade {
     }
 
     private void upgrade(TableDescriptor found) {
-        changes.takeOver(List.of(found));
+        changes.lock(DdlLock.ALTER, found);
         Schema before = changes.known();
         TableDescriptor old = TableChanges.current(changes, found);
         session.refusePending(old, "upgrade");

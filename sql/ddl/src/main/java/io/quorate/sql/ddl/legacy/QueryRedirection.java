@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.stored.Sources;
@@ -81,7 +82,7 @@ public final class QueryRedirection {
                                 policy.mapConditions(query -> Sources.redirected(query, from, to)));
             }
             if (!security.equals(found.rowSecurity())) {
-                changes.takeOver(List.of(found));
+                changes.lock(DdlLock.ALTER, found);
                 changes.put(
                         Check.present(changes.known().table(found.oid()), "it is locked")
                                 .withRowSecurity(security));

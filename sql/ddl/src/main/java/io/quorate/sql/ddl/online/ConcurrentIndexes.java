@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.lock.SessionLocks;
@@ -65,7 +66,7 @@ public final class ConcurrentIndexes {
         if (table == null || old == null || !old.isValid()) {
             return null;
         }
-        changes.lockAgainstChanges(table);
+        changes.lock(DdlLock.ONLINE, table);
         String name =
                 new ObjectNames(changes.known()).choose(table.schema(), old.name(), "", "ccnew");
         IndexDescriptor copy =

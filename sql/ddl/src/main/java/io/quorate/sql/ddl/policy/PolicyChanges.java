@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -235,7 +236,7 @@ public final class PolicyChanges {
     }
 
     private TableDescriptor takeOver(TableDescriptor table) {
-        changes.takeOver(List.of(table));
+        changes.lock(DdlLock.ALTER, table);
         return Check.present(changes.known().table(table.oid()), "it is locked");
     }
 

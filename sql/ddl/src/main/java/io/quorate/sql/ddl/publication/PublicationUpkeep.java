@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.Replication.Identity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -179,7 +180,7 @@ public final class PublicationUpkeep {
                 gaining.add(table);
             }
         }
-        session.changes().blockWrites(gaining);
+        session.changes().lock(DdlLock.EXTEND, gaining);
     }
 
     /// What a route means to writers.

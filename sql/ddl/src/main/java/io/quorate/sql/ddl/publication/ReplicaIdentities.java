@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -36,7 +37,7 @@ public final class ReplicaIdentities {
         if (changes.temporary().has(table)) {
             session.notice("01000", "REPLICA IDENTITY has no effect on a temporary table");
         } else if (!identity.equals(changes.known().replication().identityOf(table.oid()))) {
-            changes.blockWritesAndRowLocks(Hierarchy.withPartitions(table, changes.known()));
+            changes.lock(DdlLock.REBUILD, Hierarchy.withPartitions(table, changes.known()));
             changes.put(changes.known().replication().with(identity));
         }
     }

@@ -19,7 +19,7 @@ final class FlashbackRows implements ObjectRestore.Rows {
         this.past = past;
         this.adopt = adopt;
         changes = session.changes();
-        sink = changes.newSink(session.workspace());
+        sink = changes.loads().newSink(session.workspace());
     }
 
     static FlashbackRows copied(History.Snapshot past, DdlSession session) {

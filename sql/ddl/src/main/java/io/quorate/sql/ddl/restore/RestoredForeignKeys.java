@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.backfill.Renumbering;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.table.ForeignKeys;
 import java.util.ArrayList;
@@ -129,7 +130,8 @@ final class RestoredForeignKeys {
     void blockTargets() {
         Schema live = counterparts.live();
         session.changes()
-                .blockWrites(
+                .lock(
+                        DdlLock.EXTEND,
                         outward.values().stream()
                                 .map(key ->
                                         Check.present(

@@ -155,7 +155,7 @@ final class RestoredRoles {
         store.changeAll(
                 old -> {
                     LargeObject restored = withLiveRoles(old);
-                    session.changes().keepRolesOf(restored);
+                    session.changes().locks().keepRolesOf(restored);
                     return !restored.equals(old);
                 },
                 old -> store.put(withLiveRoles(old)));

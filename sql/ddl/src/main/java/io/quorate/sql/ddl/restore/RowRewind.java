@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.catalog.store.RemovalLog;
 import io.quorate.sql.ddl.backfill.TableRewrites;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ForeignKeys;
@@ -94,8 +95,8 @@ final class RowRewind {
             blocked.addAll(
                     Hierarchy.withPartitions(current(reference.key().referencedTable()), live));
         }
-        changes.blockWritesAndRowLocks(blocked);
-        changes.takeOverToDiscard(tables.values());
+        changes.lock(DdlLock.REBUILD, blocked);
+        changes.lock(DdlLock.DISCARD, tables.values());
 
         Set<Long> done = new HashSet<>();
         for (Request request : requests) {

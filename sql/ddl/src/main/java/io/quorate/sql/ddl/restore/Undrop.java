@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.store.RemovalLog;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaLocks;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.largeobject.LargeObjectStore;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -48,7 +49,8 @@ final class Undrop {
             return;
         }
         // The log then shows every earlier flashback, so no two take the same storage.
-        changes.lockExclusively("dropped tables of database " + changes.known().databaseOid());
+        changes.locks()
+                .lockExclusively("dropped tables of database " + changes.known().databaseOid());
         // The last first: an object is dropped after those that refer to it.
         Map<Timestamp, List<History.Drop>> byCommit = new TreeMap<>(Comparator.reverseOrder());
         for (QualifiedName name : statement.names()) {
@@ -97,7 +99,7 @@ final class Undrop {
         if (!session.principal().has(RoleDescriptor.Attribute.CREATEDB)) {
             throw Principal.refusal("permission denied to create database");
         }
-        changes.lockExclusively("dropped databases");
+        changes.locks().lockExclusively("dropped databases");
         History.Drop drop = lastDrop(name);
         try (History.Snapshot past = history.open(drop.commit().before(), drop.object())) {
             if (!new LargeObjectStore(past.reader(), drop.object()).isEmpty()) {
@@ -151,7 +153,7 @@ final class Undrop {
         }
         if (history.schemas().catalog().table(table.oid()) != null && !changes.hasChanged(table)) {
             // It came back while this statement waited for its lock.
-            throw changes.restart();
+            throw SchemaLocks.restart();
         }
         session.warn(
                 "01000",

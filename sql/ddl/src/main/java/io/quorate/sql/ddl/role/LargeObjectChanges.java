@@ -162,7 +162,7 @@ public final class LargeObjectChanges {
     }
 
     private void put(LargeObject object) {
-        changes.keepRolesOf(object);
+        changes.locks().keepRolesOf(object);
         store.put(object);
     }
 

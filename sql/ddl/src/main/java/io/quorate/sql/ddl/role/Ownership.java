@@ -300,7 +300,7 @@ public final class Ownership {
     /// What keeps a role from being dropped, a line for each; objects of other databases are only counted.
     static List<String> dependents(long role, int linesMax, DdlSession session) {
         LargeObjectChanges largeObjects = new LargeObjectChanges(session);
-        session.changes().lockExclusively(RoleLocks.nameOf(role));
+        session.changes().locks().lockExclusively(RoleLocks.nameOf(role));
         Schema current = session.changes().known();
         List<String> lines = new ArrayList<>(dependentsIn(current, role, true, session));
         lines.addAll(largeObjects.describeDependents(role, linesMax));

@@ -47,7 +47,7 @@ public final class EmbeddedTypes {
                 users.add(table);
             }
         }
-        changes.takeOver(users);
+        changes.lock(DdlLock.ALTER, users);
         if (changed instanceof TypeDescriptor.DomainType) {
             return;
         }

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.exec.RowConversion;
@@ -173,7 +174,7 @@ public final class ColumnChanges {
     }
 
     private static TableDescriptor takeOver(TableDescriptor found, DdlSession session) {
-        session.changes().takeOver(List.of(found));
+        session.changes().lock(DdlLock.ALTER, found);
         return TableChanges.current(session.changes(), found);
     }
 

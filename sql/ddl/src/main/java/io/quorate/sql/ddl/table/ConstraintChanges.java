@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
@@ -90,7 +91,8 @@ public final class ConstraintChanges {
                                     + "\"")
                     .withDetail("This feature is not yet supported on partitioned tables.");
         }
-        changes.blockWrites(
+        changes.lock(
+                DdlLock.EXTEND,
                 Stream.concat(
                                 Stream.of(found),
                                 Hierarchy.withPartitions(target, changes.known()).stream())
@@ -120,7 +122,7 @@ public final class ConstraintChanges {
             TableBuilder builder, boolean validates, TableDescriptor found, DdlSession session) {
 
         SchemaTransaction changes = session.changes();
-        changes.takeOver(List.of(found));
+        changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = TableChanges.current(changes, found);
 
         List<CheckDescriptor> checks = new ArrayList<>(table.checks());
@@ -138,7 +140,7 @@ public final class ConstraintChanges {
     /// while one snapshot is checked.
     static void validate(String name, TableDescriptor found, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        changes.lockAgainstChanges(found);
+        changes.lock(DdlLock.ONLINE, found);
         TableDescriptor table = TableChanges.current(changes, found);
         String shown = "constraint \"" + name + "\" of relation \"" + table.name() + "\"";
         if (!table.hasConstraint(name)) {
@@ -219,7 +221,7 @@ public final class ConstraintChanges {
             throw new QuorateException(
                     ErrorCode.WRONG_OBJECT_TYPE, shown + " is not a foreign key constraint");
         }
-        session.changes().takeOver(List.of(found));
+        session.changes().lock(DdlLock.ALTER, found);
         TableDescriptor table = TableChanges.current(session.changes(), found);
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
         keys.replaceAll(key ->
@@ -250,7 +252,7 @@ public final class ConstraintChanges {
                     ErrorCode.DUPLICATE_TABLE, "relation \"" + to + "\" already exists");
         }
         refuseTaken(found, to);
-        changes.takeOver(List.of(found));
+        changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = TableChanges.current(changes, found);
         List<CheckDescriptor> checks = new ArrayList<>(table.checks());
         checks.replaceAll(check -> check.name().equals(from) ? check.withName(to) : check);

@@ -11,6 +11,7 @@ import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Constraint;
@@ -49,7 +50,7 @@ public final class ExclusionChanges {
                     .withPosition(written.position());
         }
         requireMethod(written);
-        changes.takeOver(List.of(found));
+        changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = TableChanges.current(changes, found);
         List<IndexElement> elements = new ArrayList<>();
         List<Integer> equal = new ArrayList<>();

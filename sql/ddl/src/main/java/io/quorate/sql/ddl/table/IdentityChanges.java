@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Generation;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
 import io.quorate.sql.ddl.drop.Cascade;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -34,7 +35,7 @@ final class IdentityChanges {
         if (column.defaultSql() != null) {
             throw wrong(column, found, "already has a default value");
         }
-        session.changes().takeOver(List.of(found));
+        session.changes().lock(DdlLock.ALTER, found);
         TableDescriptor table = TableChanges.current(session.changes(), found);
         ColumnDescriptor changed = builder.identity(column, add.identity());
         builder.sequences().forEach(session.changes()::put);
@@ -54,7 +55,7 @@ final class IdentityChanges {
         if (set.always() == null) {
             return;
         }
-        session.changes().takeOver(List.of(found));
+        session.changes().lock(DdlLock.ALTER, found);
         Identity identity = set.always() ? Identity.ALWAYS : Identity.BY_DEFAULT;
         put(TableChanges.current(session.changes(), found), column.withIdentity(identity), session);
     }
@@ -67,7 +68,7 @@ final class IdentityChanges {
             return;
         }
         SchemaTransaction changes = session.changes();
-        changes.takeOver(List.of(found));
+        changes.lock(DdlLock.ALTER, found);
         put(
                 TableChanges.current(changes, found),
                 column.withIdentity(Identity.NONE).withDefault(null),
@@ -87,7 +88,7 @@ final class IdentityChanges {
             skipOr(drop.ifExists(), column, found, "is not a stored generated column", session);
             return;
         }
-        session.changes().takeOver(List.of(found));
+        session.changes().lock(DdlLock.ALTER, found);
         put(
                 TableChanges.current(session.changes(), found),
                 column.generated(Generation.NONE, null),

@@ -17,6 +17,7 @@ import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Constraint;
@@ -63,9 +64,9 @@ public final class IndexChanges {
                     "relation \"" + written.text() + "\" already exists");
         }
         if (isOnline) {
-            changes.lockAgainstChanges(found);
+            changes.lock(DdlLock.ONLINE, found);
         } else {
-            changes.blockWrites(List.of(found));
+            changes.lock(DdlLock.EXTEND, found);
         }
         TableDescriptor table = current(changes, found);
         String name =
@@ -272,7 +273,7 @@ public final class IndexChanges {
     void addUnique(
             TableBuilder builder, TableBuilder.Key key, TableDescriptor found, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        changes.takeOver(List.of(found));
+        changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = current(changes, found);
         IndexDescriptor index = builder.index(key, 1, table.visibleColumns());
         if (index.deferral().isDeferrable()) {
@@ -308,7 +309,7 @@ public final class IndexChanges {
             TableBuilder builder, TableBuilder.Key key, TableDescriptor found, DdlSession session) {
         refuseSecondPrimaryKey(found, key.position());
         SchemaTransaction changes = session.changes();
-        changes.takeOver(List.of(found));
+        changes.lock(DdlLock.ALTER, found);
         TableDescriptor before = current(changes, found);
         IndexDescriptor primary = builder.index(key, 1, before.visibleColumns());
         TableRewrites.rekey(before, keyedBy(primary, before), session);
@@ -359,7 +360,7 @@ public final class IndexChanges {
         if (key.primary()) {
             refuseSecondPrimaryKey(found, key.position());
         }
-        changes.takeOver(List.of(found));
+        changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = current(changes, found);
         IndexDescriptor index =
                 existing.asConstraint(name, key.primary())

@@ -22,6 +22,7 @@ import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.Parser;
@@ -50,7 +51,7 @@ public final class LikeClause {
         QualifiedName name = clause.table();
         Relation found = schema.find(ObjectNames.schemaOf(name), name.last(), session.searchPath());
         if (found != null) {
-            session.changes().lockToRead(found.stored().oid());
+            session.changes().lock(DdlLock.KEEP_DEFINITION, found.stored().oid());
         }
         if (found != null && found.stored() instanceof TableDescriptor table) {
             source = ListedTable.subtree(schema, table, found.oid()).getFirst().table();

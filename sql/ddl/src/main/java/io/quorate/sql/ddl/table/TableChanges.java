@@ -21,6 +21,7 @@ import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.role.Ownership;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
@@ -220,7 +221,7 @@ public final class TableChanges {
         TableReplicas.refuseOfTemporary(table.schema(), replicas);
         if (replicas != table.replicas() || !placement.equals(table.placement())) {
             SchemaTransaction changes = session.changes();
-            changes.takeOver(List.of(table));
+            changes.lock(DdlLock.ALTER, table);
             changes.put(
                     current(changes, table)
                             .change()
@@ -245,7 +246,7 @@ public final class TableChanges {
                     .withPosition(add.column().position());
         }
         SchemaTransaction changes = session.changes();
-        changes.takeOver(List.of(found));
+        changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = current(changes, found);
 
         TableBuilder builder = builder(changes, table, session);

@@ -20,6 +20,7 @@ import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.drop.ObjectDescriptions;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.TypeResolver;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
@@ -71,7 +72,7 @@ final class TypeChanges {
             refuse(action, columnOf(found, action), found, session);
             PartitionKeys.refuseChange(found, action.column().text(), "alter column");
         }
-        changes.takeOver(concerned(actions, found, session));
+        changes.lock(DdlLock.ALTER, concerned(actions, found, session));
         TableDescriptor before = TableChanges.current(changes, found);
         List<ColumnDescriptor> columns = new ArrayList<>(before.columns());
         Map<Integer, Expression> using = new LinkedHashMap<>();

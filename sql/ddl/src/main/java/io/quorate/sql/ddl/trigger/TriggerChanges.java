@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -267,7 +268,7 @@ public final class TriggerChanges {
             }
         }
         if (action.name() == null && found.triggers().isEmpty()) {
-            changes.lockAgainstWrites(List.of(found));
+            changes.lock(DdlLock.KEEP_ROWS, found);
             return;
         }
         TableDescriptor table = store.takeOver(found);

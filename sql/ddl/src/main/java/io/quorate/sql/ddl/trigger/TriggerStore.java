@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import org.jspecify.annotations.Nullable;
@@ -28,14 +29,14 @@ public final class TriggerStore {
     /// Waits for the writers of a table and its partitions, so that no committed write misses a trigger.
     TableDescriptor takeOver(TableDescriptor table) {
         if (changes.known().table(table.oid()) != null) {
-            changes.blockWrites(Hierarchy.withPartitions(table, changes.known()));
+            changes.lock(DdlLock.EXTEND, Hierarchy.withPartitions(table, changes.known()));
         }
         return current(table);
     }
 
     /// As [#takeOver], in the stronger mode in which PostgreSQL drops and renames a trigger.
     TableDescriptor takeOverExclusively(TableDescriptor table) {
-        changes.takeOver(Hierarchy.withPartitions(table, changes.known()));
+        changes.lock(DdlLock.ALTER, Hierarchy.withPartitions(table, changes.known()));
         return current(table);
     }
 

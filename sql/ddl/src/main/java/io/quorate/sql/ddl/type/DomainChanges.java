@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.resolve.UserTypes;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
@@ -47,7 +48,7 @@ public final class DomainChanges {
     public void apply(AlterDomain alter, DdlSession session) {
         SchemaTransaction changes = session.changes();
         DomainType found = domain(alter.name(), changes.known(), session);
-        changes.takeOver(usersOf(found, changes.known()));
+        changes.lock(DdlLock.ALTER, usersOf(found, changes.known()));
         DomainType domain = domain(alter.name(), changes.known(), session);
         changes.put(
                 switch (alter.action()) {

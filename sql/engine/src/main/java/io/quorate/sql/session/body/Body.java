@@ -213,7 +213,11 @@ final class Body implements BodyRunner {
         bind((BodyPlan) statement, session.schema(), variables)
                 .namedLocks()
                 .forEach(lock ->
-                        transactions.starter().changes().lockToUse(lock.table(), lock.mode()));
+                        transactions
+                                .starter()
+                                .changes()
+                                .locks()
+                                .lockCurrent(List.of(lock.table()), lock.mode()));
     }
 
     @Override

@@ -157,6 +157,7 @@ final class CopyIn implements CopyInSink {
         return session.transactions()
                 .starter()
                 .changes()
+                .loads()
                 .newLoad(new TableRows(table), indexes, context.workspace(), this::duplicate);
     }
 

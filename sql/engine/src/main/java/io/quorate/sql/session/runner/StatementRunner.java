@@ -12,6 +12,8 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.statistics.UsageTally;
+import io.quorate.sql.ddl.schema.DdlLock;
+import io.quorate.sql.ddl.schema.SchemaLocks;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.DeferredChecker;
@@ -465,7 +467,7 @@ public final class StatementRunner {
             return new FinishedQuery(change(statement, false));
         }
         SchemaTransaction changes = starter.changes();
-        changes.blockWritesAndRowLocks(physical.changedTables());
+        changes.lock(DdlLock.REBUILD, physical.changedTables());
         if (!physical.writes()) {
             // A table that changed during a wait fails the admission below.
             admission.lockTables(statement);
@@ -474,9 +476,9 @@ public final class StatementRunner {
         if (physical.kind() != PhysicalPlan.Kind.SELECT) {
             context.suppressTriggers();
         }
-        changes.admitReads(physical.access().scanned());
+        changes.locks().admitReads(physical.access().scanned());
         if (!plan.locks().views().isEmpty() && !guard.isCurrent(schema, plan)) {
-            throw changes.restart();
+            throw SchemaLocks.restart();
         }
         guard.noteReads(schema, physical.access().scanned());
         transactions.writerId().beforeReading(context.transaction(), plan);

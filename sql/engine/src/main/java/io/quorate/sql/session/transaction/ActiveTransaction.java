@@ -105,10 +105,10 @@ public final class ActiveTransaction {
         hiddenRows = Math.max(hiddenRows, next);
     }
 
-    /// See [SchemaTransaction#allowsLoadInto].
+    /// See [io.quorate.sql.ddl.schema.SchemaLoads#allowsLoadInto].
     public boolean allowsLoadInto(TableDescriptor table) {
         return changes != null
-                && changes.allowsLoadInto(table, settings.forStatements().isReplica());
+                && changes.loads().allowsLoadInto(table, settings.forStatements().isReplica());
     }
 
     /// The result undoes the writes from now on, for another attempt of a statement. It keeps those of earlier statements,

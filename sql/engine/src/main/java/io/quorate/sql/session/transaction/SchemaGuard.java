@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.ddl.schema.SchemaLocks;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -281,7 +282,7 @@ public final class SchemaGuard {
         SchemaTransaction own = active.changes();
         if (own != null && own.isInStatement() && (ofCaller == null || fixed != null)) {
             // No new plan would be bound against another version.
-            throw own.restart();
+            throw SchemaLocks.restart();
         }
         return false;
     }
@@ -518,7 +519,7 @@ public final class SchemaGuard {
             InternalTransaction transaction) {
         SchemaTransaction own = active.changes();
         if (own != null && own.isOpen()) {
-            own.requireValid();
+            own.locks().requireValid();
         }
         SnapshotSchema kept = fixed;
         if (kept != null) {

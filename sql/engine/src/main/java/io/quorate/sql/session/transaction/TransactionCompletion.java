@@ -82,7 +82,7 @@ public final class TransactionCompletion {
                 own = active.changes();
                 temporary.beforeCommit();
                 if (own != null) {
-                    own.beforeCommit();
+                    own.commit().beforeCommit();
                 }
                 commitWithNotifications(open);
             } else {
@@ -99,7 +99,7 @@ public final class TransactionCompletion {
         try {
             forget(true);
             if (own != null) {
-                own.afterCommit();
+                own.commit().afterCommit();
             }
         } finally {
             locks.endTransaction();
@@ -205,7 +205,7 @@ public final class TransactionCompletion {
             open.rollback();
         }
         if (own != null) {
-            own.afterRollback();
+            own.commit().afterRollback();
         }
     }
 

@@ -11,6 +11,7 @@ import io.quorate.sql.ddl.legacy.PartitionUpgrade;
 import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.lock.SessionLocks;
@@ -114,7 +115,7 @@ final class ConcurrentStatements {
             for (TableDescriptor table : detached) {
                 TableDescriptor now = change.changes().known().table(table.oid());
                 if (now != null && now.compatibleSince() < table.version()) {
-                    change.changes().lockAgainstChanges(now);
+                    change.changes().lock(DdlLock.ONLINE, now);
                     change.changes().put(now.withoutOlderWriters());
                 }
             }

@@ -31,6 +31,7 @@ import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.ddl.DdlStatementSession;
 import io.quorate.sql.ddl.PastQuery;
 import io.quorate.sql.ddl.online.JobSession;
+import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.CompiledPlan;
@@ -280,7 +281,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     @Override
     public List<OutputColumn> columnsOf(Query query) {
         CompiledPlan plan = planner.plan(query, session.schema(), DeclaredParameters.NONE);
-        plan.locks().named().forEach(lock -> changes().lockToRead(lock.table()));
+        plan.locks().named().forEach(lock -> changes().lock(DdlLock.KEEP_DEFINITION, lock.table()));
         return plan.physical().columns();
     }
 

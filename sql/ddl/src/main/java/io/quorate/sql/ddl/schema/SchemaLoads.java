@@ -1,0 +1,82 @@
+package io.quorate.sql.ddl.schema;
+
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.exec.load.KeySink;
+import io.quorate.sql.exec.load.PageWriter;
+import io.quorate.sql.exec.load.TableLoad;
+import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.TableRows;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The bulk loads of a [SchemaTransaction]. Their pages commit by themselves, under key prefixes that become known only with the change.
+public final class SchemaLoads {
+    private final SchemaManager manager;
+    private final SchemaTransaction changes;
+    private final Set<Long> created = new TreeSet<>();
+
+    /// Numbers under which this transaction put what was a table before.
+    private final Set<Long> emptied = new TreeSet<>();
+
+    SchemaLoads(SchemaManager manager, SchemaTransaction changes) {
+        this.manager = manager;
+        this.changes = changes;
+    }
+
+    void noteCreated(long table) {
+        created.add(table);
+    }
+
+    void noteEmptied(long storage) {
+        emptied.add(storage);
+    }
+
+    /// Whether rows may be loaded into a table outside this transaction: nobody else can see them before it commits, and
+    /// it has not touched the table's keys itself, nor could a function of the table do so.
+    public boolean allowsLoadInto(TableDescriptor table, boolean isReplica) {
+        boolean isUnseen =
+                !changes.temporary().has(table)
+                        && (created.contains(table.oid())
+                                || emptied.contains(table.primary().storage()));
+        return isUnseen
+                && isLoadable(table, changes.known(), isReplica)
+                && !changes.keepsSnapshot()
+                && Keys.ofTable(table).stream().noneMatch(changes.transaction()::hasTouched);
+    }
+
+    /// Whether the table's definition allows a bulk load.
+    public static boolean isLoadable(TableDescriptor table, Schema schema, boolean isReplica) {
+        return !table.isPartitioned()
+                && table.isCheckedByItself(isReplica)
+                && !Uses.callRoutine(table, schema);
+    }
+
+    /// Begins a load under key prefixes that no committed schema knows.
+    ///
+    /// @param indexes the secondary ones to fill
+    public TableLoad newLoad(
+            TableRows rows,
+            List<IndexDescriptor> indexes,
+            Workspace workspace,
+            TableLoad.Duplicates duplicates) {
+        return new TableLoad(
+                rows, indexes, newSink(workspace), workspace, duplicates, manager::newTimestamp);
+    }
+
+    /// Takes keys under prefixes that no committed schema knows.
+    public KeySink newSink(Workspace workspace) {
+        // A transaction that keeps its snapshot would not see pages that commit by themselves.
+        return changes.keepsSnapshot()
+                ? KeySink.in(changes.transaction())
+                : newPageWriter(workspace);
+    }
+
+    public PageWriter newPageWriter(Workspace workspace) {
+        return new PageWriter(manager.env(), manager.loader(), changes.transaction(), workspace);
+    }
+}
