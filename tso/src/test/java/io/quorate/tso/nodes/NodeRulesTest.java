@@ -84,7 +84,7 @@ class NodeRulesTest {
         register(3, NEW);
         assertThat(map.version()).isEqualTo(2);
         assertThat(refusal(new NodeChange.Join("host:4", "", new VersionRange(3, 4))))
-                .contains("one release at a time");
+                .contains("Stop all nodes");
         register(2, NEW);
         assertThat(map.version()).isEqualTo(3);
         assertThat(refusal(new NodeChange.Register(node(2, OLD), SEED)))
