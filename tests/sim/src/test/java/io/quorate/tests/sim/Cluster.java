@@ -288,7 +288,11 @@ public final class Cluster {
 
     /// Has the first nodes run a release that supports these versions. To be called before the world runs.
     public void startAs(VersionRange versions) {
-        NODES.forEach(node -> releases.put(node, versions));
+        ClusterMap first = new ClusterMap(0, 0, versions.oldest(), ClusterMap.ofIds(NODES).nodes());
+        for (NodeId node : NODES) {
+            releases.put(node, versions);
+            admitted(node, first);
+        }
     }
 
     /// Starts a node again as a release that supports these versions.
