@@ -74,7 +74,8 @@ public final class DdlStatements {
                             case RoleStatement role -> alterRoles(role, session);
                             case UtilityStatement.UpgradePartitions _ -> {
                                 PartitionUpgrade.pending(session)
-                                        .forEach(table -> PartitionUpgrade.run(table, session));
+                                        .forEach(table ->
+                                                PartitionUpgrade.runOnCommand(table, session));
                                 yield PartitionUpgrade.COMMAND;
                             }
                             case UtilityStatement.UpgradeCatalog _ -> {

@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.Replication.Identity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
@@ -58,11 +59,29 @@ public final class PartitionUpgrade {
                 .toList();
     }
 
-    /// Upgrades the table that holds the rows of a relation, if it needs that. Runs as the table's owner, whose
-    /// functions its keys and indexes may call.
+    /// Upgrades the table that holds the rows of a relation, if it needs that, on behalf of another statement. Throws 55000 if
+    /// a slot would then stream its rows under the names of its partitions, which subscribers of the table skip.
     public static void run(@Nullable Relation relation, DdlSession session) {
         Relation stored = relation instanceof TablePart part ? part.table() : relation;
         if (stored instanceof TableDescriptor table && table.partitioning() != null) {
+            Schema schema = session.changes().known();
+            if (schema.replication().isCapturing()
+                    && schema.replication().routesOf(table, schema).stream()
+                            .anyMatch(route -> !route.publication().isViaRoot())) {
+                throw new QuorateException(
+                                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE, publishedWarning(table))
+                        .withHint(
+                                "Set publish_via_partition_root in its publications, or run %s and copy the table to its subscribers again."
+                                        .formatted(COMMAND));
+            }
+            runOnCommand(table, session);
+        }
+    }
+
+    /// Upgrades a table that needs it, even a published one. Runs as the table's owner, whose functions its keys and indexes
+    /// may call.
+    public static void runOnCommand(@Nullable TableDescriptor table, DdlSession session) {
+        if (table != null && table.partitioning() != null) {
             session.actAs(
                     Acls.owner(session.changes().known(), table.oid()),
                     () -> new PartitionUpgrade(session).upgrade(table));
@@ -114,7 +133,8 @@ public final class PartitionUpgrade {
         session.notice(
                 "00000",
                 "moving the rows of \"" + old.name() + "\" into storage of their partitions");
-        if (!before.replication().routesOf(old, before).isEmpty()) {
+        boolean isPublished = !before.replication().routesOf(old, before).isEmpty();
+        if (isPublished) {
             session.warn("01000", publishedWarning(old));
         }
         List<ListedTable> listed =
@@ -167,7 +187,24 @@ public final class PartitionUpgrade {
                     TableChanges.current(changes, each.table()),
                     session);
             changes.temporary().wrote(each.table());
+            if (isPublished) {
+                copyIdentity(before.replication().identityOf(old.oid()), each);
+            }
         }
+    }
+
+    /// Gives a partition the replica identity of its table, by which its rows have been published so far.
+    private void copyIdentity(Identity ofTable, ListedTable partition) {
+        long index =
+                partition.table().indexes().stream()
+                        .filter(each -> partition.storedOid(each.oid()) == ofTable.index())
+                        .mapToLong(each -> oidOf(each.oid()))
+                        .findAny()
+                        .orElse(0);
+        changes.put(
+                changes.known()
+                        .replication()
+                        .with(new Identity(partition.table().oid(), ofTable.kind(), index)));
     }
 
     /// Rows that begin with the oid of their partition, in its order.

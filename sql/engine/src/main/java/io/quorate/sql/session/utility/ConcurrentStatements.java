@@ -89,7 +89,8 @@ final class ConcurrentStatements {
                 for (TableDescriptor table :
                         change.commitStep(() -> PartitionUpgrade.pending(change))) {
                     change.commitStep(() -> {
-                        PartitionUpgrade.run(change.changes().known().table(table.oid()), change);
+                        PartitionUpgrade.runOnCommand(
+                                change.changes().known().table(table.oid()), change);
                         return table;
                     });
                 }

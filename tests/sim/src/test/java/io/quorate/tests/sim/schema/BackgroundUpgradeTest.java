@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Partitions in shared storage are converted without a command, beside a running application.
 final class BackgroundUpgradeTest {
@@ -228,6 +230,33 @@ final class BackgroundUpgradeTest {
                         client.query(
                                 "SELECT count(*) FROM pg_logical_slot_get_binary_changes('s', NULL, NULL, 'proto_version', '1', 'publication_names', 'everything') WHERE chr(get_byte(data, 0)) = 'I'"))
                 .isEqualTo("1");
+    }
+
+    @Test
+    void aChangeOfAPartitionKeepsTheNameThatSubscribersFollow() {
+        Connection client = upgraded("published");
+        client.run("SELECT pg_create_logical_replication_slot('s', 'pgoutput')");
+        String published = "SELECT tablename FROM pg_publication_tables";
+        String answer = client.query("CREATE INDEX ON p_1 (k)");
+        assertThat(client.query(published)).isEqualTo("p");
+        assertThat(answer).isEqualTo("ERROR 55000");
+
+        client.run("ALTER PUBLICATION everything SET (publish_via_partition_root = true)");
+        client.run("CREATE INDEX ON p_1 (k)");
+        assertThat(isConverted(client)).isTrue();
+        assertThat(client.query(published)).isEqualTo("p");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FULL", "USING INDEX by_k"})
+    void publishedPartitionsKeepTheReplicaIdentityOfTheirTable(String identity) {
+        Connection client = upgraded("published");
+        client.run("ALTER TABLE p DROP CONSTRAINT p_pkey; CREATE UNIQUE INDEX by_k ON p (k)");
+        client.run("ALTER TABLE p REPLICA IDENTITY " + identity);
+        assertThat(client.query("UPDATE p SET k = 2 RETURNING k")).isEqualTo("2");
+        assertThat(isConverted(client)).isFalse();
+        client.run("CREATE INDEX ON p_1 (k)");
+        assertThat(client.query("UPDATE p SET k = 3 RETURNING k")).isEqualTo("3");
     }
 
     private Connection upgraded(String oldData) {
