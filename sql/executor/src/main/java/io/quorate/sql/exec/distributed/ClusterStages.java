@@ -45,7 +45,7 @@ public final class ClusterStages implements Stages {
     private final Env env;
     private final NodeTransactions transactions;
     private final RegionClient regions;
-    private final ClusterMeta meta;
+    private final StageNodes nodes;
     private final StageHost host;
     private final NodeMemory memory;
     private final TemporaryFiles files;
@@ -67,7 +67,7 @@ public final class ClusterStages implements Stages {
         this.env = env;
         this.transactions = transactions;
         this.regions = regions;
-        this.meta = meta;
+        this.nodes = new StageNodes(env, meta::nodes, () -> unreachableNodes(env, meta));
         this.memory = memory;
         this.files = files;
         host =
@@ -95,7 +95,7 @@ public final class ClusterStages implements Stages {
     public @Nullable RowSource run(
             PlanNode.Staged part, Gateway gateway, ExecutionContext context) {
         long fileBytesMax = context.workspace().fileQuota().bytesMax();
-        int tasks = TableShares.TASKS_PER_NODE * meta.nodes().size();
+        int tasks = TableShares.TASKS_PER_NODE * nodes.all().size();
         List<Stage> stages = StageCutter.cut(part.input(), tasks, gateway);
         if (stages == null
                 || !RequiredVersion.isMet(
@@ -113,8 +113,7 @@ public final class ClusterStages implements Stages {
         try (StagedQuery query =
                 new StagedQuery(
                         env,
-                        meta::nodes,
-                        unreachableNodes(),
+                        nodes,
                         plans,
                         context.statement().readTimestamp(),
                         context.workspace().quotaBytes(),
@@ -138,8 +137,8 @@ public final class ClusterStages implements Stages {
         }
     }
 
-    /// The nodes that miss their heartbeats with this one. Each query would otherwise wait for them anew.
-    private List<NodeId> unreachableNodes() {
+    /// The nodes that miss their heartbeats with this one. Not even the first query waits for them.
+    private static List<NodeId> unreachableNodes(Env env, ClusterMeta meta) {
         ClusterNodes membership = meta.membership();
         ClusterHealth health =
                 membership == null ? ClusterHealth.EMPTY : membership.clusterHealth();

@@ -12,6 +12,7 @@ import io.quorate.sql.internal.job.TaskGroup;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,9 @@ final class HostedQuery {
 
     /// The thread that removes an output closes it.
     private final Map<TaskId, ShuffleOutput> outputs = new ConcurrentHashMap<>();
+
+    /// Held from the removal of an output until it is closed.
+    private final ReentrantLock closing = new ReentrantLock();
 
     /// @param turns of the node's tasks
     HostedQuery(StageTask.Surroundings around, Semaphore turns) {
@@ -115,10 +119,16 @@ final class HostedQuery {
         }
     }
 
+    /// Deletes an output, or waits for the thread that does. Its files then no longer count against `temp_file_limit`.
     void letGo(TaskId id) {
-        ShuffleOutput output = outputs.remove(id);
-        if (output != null) {
-            output.close();
+        closing.lock();
+        try {
+            ShuffleOutput output = outputs.remove(id);
+            if (output != null) {
+                output.close();
+            }
+        } finally {
+            closing.unlock();
         }
     }
 

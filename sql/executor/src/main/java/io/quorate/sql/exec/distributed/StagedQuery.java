@@ -22,7 +22,6 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +43,7 @@ final class StagedQuery implements AutoCloseable {
     private static final int ATTEMPTS_MAX = 20;
 
     private final Env env;
-    private final Supplier<List<NodeId>> nodes;
+    private final StageNodes nodes;
     private final long number;
     private final Timestamp snapshot;
     private final long memoryBytes;
@@ -119,20 +118,19 @@ final class StagedQuery implements AutoCloseable {
         static final Share NOTHING = new Share(List.of(), null);
     }
 
-    /// @param unreachable these nodes get no tasks while there are others
     /// @param plans of the stages, each behind its inputs
     /// @param memoryBytes for each task, like `fileBytesMax`
     StagedQuery(
             Env env,
-            Supplier<List<NodeId>> nodes,
-            Collection<NodeId> unreachable,
+            StageNodes nodes,
             List<Plan> plans,
             Timestamp snapshot,
             long memoryBytes,
             long fileBytesMax) {
         this.env = env;
         this.nodes = nodes;
-        this.doubtful.addAll(unreachable);
+        this.doubtful.addAll(nodes.silent());
+        this.doubtful.addAll(nodes.unreachable());
         this.number = env.random().nextLong();
         this.snapshot = snapshot;
         this.memoryBytes = memoryBytes;
@@ -373,6 +371,7 @@ final class StagedQuery implements AutoCloseable {
             }
         }
         if (!over.isDone()) {
+            nodes.fellSilent(node);
             loseAll(node);
         }
     }
@@ -397,8 +396,8 @@ final class StagedQuery implements AutoCloseable {
         if (home != null && task.lastAttempt == 1 && !doubtful.contains(home)) {
             return home;
         }
-        List<NodeId> good = nodes.get().stream().filter(node -> !doubtful.contains(node)).toList();
-        List<NodeId> candidates = good.isEmpty() ? nodes.get() : good;
+        List<NodeId> good = nodes.all().stream().filter(node -> !doubtful.contains(node)).toList();
+        List<NodeId> candidates = good.isEmpty() ? nodes.all() : good;
         return candidates.get((task.stage + task.number + task.lastAttempt) % candidates.size());
     }
 

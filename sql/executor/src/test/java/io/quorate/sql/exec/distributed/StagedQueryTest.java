@@ -41,7 +41,9 @@ class StagedQueryTest {
                             plan(List.of(0), null),
                             plan(List.of(), LOST),
                             plan(List.of(1, 2), null));
-            assertThat(outputs(world, List.of(), plans)).hasSize(1);
+            Env env = world.machine(GATEWAY).env();
+            assertThat(outputs(world, new StageNodes(env, () -> NODES, List::of), plans))
+                    .hasSize(1);
             assertThat(tables.asked)
                     .containsExactly("0#1", "0#2", "1#1", "1#2", "2#1", "2#2", "3#1");
         }
@@ -49,7 +51,7 @@ class StagedQueryTest {
 
     /// It takes the questions, but does not answer them.
     @Test
-    void silentNodeLosesItsTasksAndGetsNoneWhileUnreachable() {
+    void silentNodeIsGivenNoTasksUntilItAnswers() {
         try (SimWorld world = new SimWorld(1)) {
             boolean[] isSilent = {true};
             List<TaskId> given = new ArrayList<>();
@@ -72,27 +74,28 @@ class StagedQueryTest {
                                             : new StageReply.Noted();
                                 });
             });
+            StageNodes nodes = new StageNodes(world.machine(GATEWAY).env(), () -> NODES, List::of);
             List<Plan> plans = List.of(plan(List.of(), LOST));
-            assertThat(outputs(world, List.of(), plans)).hasSize(1);
+            assertThat(outputs(world, nodes, plans)).hasSize(1);
             assertThat(given).isNotEmpty();
             given.clear();
-            assertThat(outputs(world, List.of(LOST), plans)).hasSize(1);
+            assertThat(outputs(world, nodes, plans)).hasSize(1);
             assertThat(given).isEmpty();
             isSilent[0] = false;
-            assertThat(outputs(world, List.of(), plans)).hasSize(1);
+            assertThat(world.runUntil(() -> nodes.silent().isEmpty(), Duration.ofSeconds(5)))
+                    .isTrue();
+            assertThat(outputs(world, nodes, plans)).hasSize(1);
             assertThat(given).hasSize(1);
         }
     }
 
-    private static List<Output> outputs(
-            SimWorld world, List<NodeId> unreachable, List<Plan> plans) {
+    private static List<Output> outputs(SimWorld world, StageNodes nodes, List<Plan> plans) {
         Env env = world.machine(GATEWAY).env();
         return world.call(
                 env,
                 () -> {
                     try (StagedQuery query =
-                            new StagedQuery(
-                                    env, () -> NODES, unreachable, plans, Timestamp.ZERO, 1, -1)) {
+                            new StagedQuery(env, nodes, plans, Timestamp.ZERO, 1, -1)) {
                         return query.start().await();
                     }
                 });
