@@ -612,8 +612,10 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     }
 
     private void closeReplicas() {
-        // A store that never came to serve must open no more regions either.
+        // A store that never came to serve must open no more regions either, and its
+        // appliers must not wait for disk space: the Raft store joins them when it closes.
         closed = true;
+        engine.stopWaiting();
         replicas.values().forEach(RegionReplica::close);
     }
 
