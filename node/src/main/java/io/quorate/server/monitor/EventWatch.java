@@ -55,7 +55,8 @@ final class EventWatch {
     void close() {
         watcher.stop();
         Events.info(env, "node", name(env.node()) + " stopped");
-        env.tasks().attempt("events", file::saveIfChanged);
+        // Saves on a thread of its own, because an interrupt of the caller would close the file.
+        env.tasks().startLoop("events", file::saveIfChanged).join();
     }
 
     private void round() {

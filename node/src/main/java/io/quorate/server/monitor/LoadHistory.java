@@ -68,9 +68,14 @@ final class LoadHistory {
     }
 
     private void sample() {
-        Second now = totals();
-        add(now.minus(sampledTotals));
-        sampledTotals = now;
+        try {
+            Second now = totals();
+            add(now.minus(sampledTotals));
+            sampledTotals = now;
+        } finally {
+            // A failed sample uses up its second too, or the next would be due at once.
+            sampled.incrementAndGet();
+        }
     }
 
     private synchronized void add(Second second) {
@@ -78,7 +83,6 @@ final class LoadHistory {
         if (seconds.size() > SECONDS_MAX) {
             seconds.removeLast();
         }
-        sampled.incrementAndGet();
     }
 
     private Second totals() {

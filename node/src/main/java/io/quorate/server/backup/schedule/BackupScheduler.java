@@ -48,8 +48,6 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
 
     private volatile long pausedUntilNanos;
 
-    // owned by the thread that calls due
-
     private record Seen(ScheduleState state, long nowMillis) {}
 
     /// Starts at once.
