@@ -212,12 +212,12 @@ public final class MemoryStore implements TransactionManager {
             return new View() {
                 @Override
                 public void read(Runnable action) {
-                    TreeMap<ByteSlice, Optional<ByteSlice>> all = writes;
-                    writes = pinned;
+                    TreeMap<ByteSlice, Optional<ByteSlice>> outer = earlier;
+                    earlier = pinned;
                     try {
                         action.run();
                     } finally {
-                        writes = all;
+                        earlier = outer;
                     }
                 }
 

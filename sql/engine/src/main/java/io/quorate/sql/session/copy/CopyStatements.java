@@ -192,8 +192,7 @@ public final class CopyStatements {
 
     private RowSource read(RowStatement query, StatementContext parent) {
         StatementContext context = runner.admitChild(parent, query, false);
-        Execution execution =
-                query.planFor(context.schema()).start(context.execution(new Object[0]));
+        Execution execution = context.start(query.planFor(context.schema()));
         return new RowSource() {
             @Override
             public @Nullable Object @Nullable [] next() {

@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.OnDemandLocks;
@@ -18,6 +19,7 @@ import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.WriterId;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.InternalTransaction.Nesting;
+import io.quorate.txn.internal.TxnStatement.InternalView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +92,16 @@ public final class StatementContext implements AutoCloseable {
         Workspace own = ownWorkspace == null ? workspaces.open() : ownWorkspace;
         ownWorkspace = own;
         return own;
+    }
+
+    /// Starts a plan without parameters inside a utility statement. A query does not see what its routines write.
+    public Execution start(CompiledPlan inner) {
+        InternalView view =
+                inner.mayRunVolatileRoutine() && !inner.physical().writes()
+                        ? transaction().statement().view()
+                        : null;
+        Execution started = inner.start(execution(new Object[0]));
+        return view == null ? started : new QueryInView(started, view);
     }
 
     /// For a plan that runs on this node alone, in the session's transaction.

@@ -482,7 +482,7 @@ public final class StatementRunner {
         }
         guard.noteReads(schema, physical.access().scanned());
         transactions.writerId().beforeReading(context.transaction(), plan);
-        return plan.start(context.execution(NO_PARAMETERS));
+        return context.start(plan);
     }
 
     /// A context for expressions that read no table. At READ COMMITTED the transaction moves on to a new snapshot.

@@ -174,6 +174,28 @@ class CopyTest {
         }
     }
 
+    @Test
+    void aQueryDoesNotSeeWhatItsFunctionsWrite() throws SQLException, IOException {
+        try (Connection connection = cluster.connect()) {
+            createTable(connection, "copy_log");
+            Rows.execute(
+                    connection,
+                    "CREATE FUNCTION copy_logged(int) RETURNS int LANGUAGE sql"
+                            + " AS 'INSERT INTO copy_log VALUES ($1) RETURNING id'");
+            String copy =
+                    "COPY (SELECT copy_logged(g), (SELECT count(*) FROM copy_log WHERE id <= g)"
+                            + " FROM generate_series(1, 2) g) TO STDOUT";
+            for (String level :
+                    new String[] {"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"}) {
+                Rows.execute(connection, "BEGIN ISOLATION LEVEL " + level, "SELECT copy_logged(0)");
+                assertThat(copiedOut(connection, copy)).as(level).isEqualTo("1\t1\n2\t1\n");
+                assertThat(Rows.query(connection, "SELECT count(*) FROM copy_log"))
+                        .containsExactly("3");
+                Rows.execute(connection, "ROLLBACK");
+            }
+        }
+    }
+
     private static String copiedOut(Connection connection, String sql)
             throws SQLException, IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
