@@ -4,6 +4,8 @@ import static io.quorate.tests.clients.Rows.execute;
 import static io.quorate.tests.clients.Rows.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// The statements of `access-paths.txt` read few keys of split tables, and answer as on copies without indexes.
 @ExtendWith(ClusterExtension.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Scaled
 class KeysReadTest {
     private static final Pattern VALUE = Pattern.compile("\\{('[^']*'|.*?)}");
 
@@ -241,7 +244,10 @@ class KeysReadTest {
                                         + line.replaceFirst(" ", " SET pad = pad ")
                                         + " RETURNING *",
                                 "DELETE FROM " + line + " RETURNING *");
-        for (String writes : List.of("", OWN_WRITES)) {
+        // Every statement runs after own writes. The short form runs only a third of them also
+        // without.
+        boolean runsBoth = Tier.isLong() || line.hashCode() % 3 == 0;
+        for (String writes : runsBoth ? List.of("", OWN_WRITES) : List.of(OWN_WRITES)) {
             try {
                 execute(plain, "BEGIN", writes);
                 execute(indexed, "BEGIN", writes, "SAVEPOINT s");

@@ -41,7 +41,7 @@ final class KillLoopTest {
         try (NodeProcesses nodes =
                         new NodeProcesses(QuorateCommand.class.getName(), NODES, directory, null);
                 Workload workload = new Workload(nodes.urls(), directory.resolve("acknowledged"))) {
-            for (int cycle : Seeds.from(1, 2, 200)) {
+            for (int cycle : Seeds.from(1, 1, 200)) {
                 random.setSeed(new SplittableRandom(cycle).nextLong());
                 int victim = random.nextInt(NODES);
                 workload.start();

@@ -9,6 +9,9 @@ import java.util.Optional;
 
 /// Runs every suite once. A worker stays with its module, whose code the JIT has compiled by then.
 final class FixedSchedule implements Schedule {
+    private static final List<String> WITH_REAL_CLUSTERS =
+            List.of("tests/cluster", "tests/clients", "tests/sqllogic", "server", "embedded");
+
     private final List<Suite> waiting;
     private final List<Suite> running = new ArrayList<>();
     private final int processors;
@@ -29,7 +32,7 @@ final class FixedSchedule implements Schedule {
                         .or(() ->
                                 waiting.stream()
                                         .filter(each -> count(running, each) == 0)
-                                        .findFirst())
+                                        .min(Comparator.comparing(this::crowdsRealClusters)))
                         .or(this::ofLongestQueue);
         next.ifPresent(waiting::remove);
         next.ifPresent(running::add);
@@ -49,6 +52,17 @@ final class FixedSchedule implements Schedule {
     @Override
     public synchronized void finish(Result result) {
         running.remove(result.suite());
+    }
+
+    /// Real nodes use CPU time for as long as they live, so they cost more when they slow each other down.
+    private boolean crowdsRealClusters(Suite suite) {
+        return hasRealClusters(suite)
+                && running.stream().filter(FixedSchedule::hasRealClusters).count()
+                        >= Math.max(1, processors / 2);
+    }
+
+    private static boolean hasRealClusters(Suite suite) {
+        return WITH_REAL_CLUSTERS.contains(suite.module().name());
     }
 
     /// A second JVM for a module has to warm up too, which pays only on a free processor.
