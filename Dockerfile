@@ -2,7 +2,7 @@
 FROM maven:3.9-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY . .
-RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -DskipTests -Dquick -pl server -am package
+RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -DskipTests -pl server -am package
 RUN mkdir /opt/quorate && tar -xzf server/target/quorate-*.tar.gz -C /opt/quorate --strip-components=1
 
 FROM eclipse-temurin:25-jre

@@ -48,6 +48,7 @@
     <module>tests/clients</module>
     <module>tests/consumer</module>
     <module>tests/tidy</module>
+    <module>tests/lint</module>
   </modules>
 
   <properties>
@@ -303,7 +304,7 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- Tells tests/run that a module is built, and how to start the JVMs of its tests. -->
+    <!-- Tells tests/run how to start the JVMs of a module's tests. -->
     <profile>
       <id>test-runner</id>
       <build>
@@ -317,8 +318,7 @@
                 <goals><goal>run</goal></goals>
                 <configuration>
                   <target>
-                    <echo file="target/test-jvm.new">${test.jvm}&#10;${test.nodeOptions}&#10;${toString:maven.test.classpath}</echo>
-                    <move file="target/test-jvm.new" tofile="target/test-jvm.txt"/>
+                    <echo file="target/test-jvm.txt">${test.jvm}&#10;${test.nodeOptions}&#10;${toString:maven.test.classpath}</echo>
                   </target>
                 </configuration>
               </execution>
@@ -347,19 +347,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <!-- Error Prone and NullAway check all modules in tests/lint. -Dquick leaves them out. -->
-    <profile>
-      <id>error-prone</id>
-      <activation><property><name>!quick</name></property></activation>
-      <modules><module>tests/lint</module></modules>
-      <properties>
-        <!-- All of Error Prone's warnings fail the build but these: summaries are sentences
-             here, not lines; a split with its surprises is meant; the order of && and || is
-             school knowledge; what a record holds is nobody else's array; the comparison of
-             references is meant where it stands; Netty's futures are told to the pipeline. -->
-        <error-prone.plugin>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:ArrayRecordComponent:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:JdkObsolete:OFF -Xep:RefactorSwitch:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:IdentityHashMapUsage:OFF -Xep:ImmutableEnumChecker:OFF -Xep:NonApiType:OFF -Xep:BadImport:OFF -Xep:ThreadPriorityCheck:OFF -XepOpt:NullAway:OnlyNullMarked=true -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:DefaultCharset:ERROR -Xep:FallThrough:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:ThreadLocalUsage:ERROR</error-prone.plugin>
-      </properties>
     </profile>
     <profile>
       <id>linux</id>

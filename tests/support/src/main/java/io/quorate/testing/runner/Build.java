@@ -8,12 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The one Maven build of a run. It compiles and packages, and may still be linting while the tests run.
+/// The one Maven build of a run. It compiles and packages.
 final class Build {
     private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
     private static final int ERROR_LINES_MAX = 60;
@@ -29,7 +28,6 @@ final class Build {
         for (String module : modulesWithTests(checkout)) {
             if (options.covers(module) && holdsAny(checkout.resolve(module), options.tests())) {
                 modules.add(module);
-                Files.deleteIfExists(checkout.resolve(module).resolve(TestModule.DESCRIPTION));
             }
         }
         if (modules.isEmpty()) {
@@ -45,7 +43,7 @@ final class Build {
             command.add("-Pfull");
         }
         if (!options.isWholeDefaultTier()) {
-            command.addAll(List.of("-Dquick", "-am", "-pl", String.join(",", modules)));
+            command.addAll(List.of("-am", "-pl", String.join(",", modules)));
         }
         if (!modules.contains("tests/cluster")) {
             command.add("-Dassembly.skipAssembly");
@@ -104,16 +102,10 @@ final class Build {
                 .toList();
     }
 
-    /// Waits until all modules with tests are built. Returns none if the build ends without them.
-    List<TestModule> awaitModules() throws IOException, InterruptedException {
+    /// The modules with tests, once the build has succeeded.
+    List<TestModule> modules() throws IOException {
         List<TestModule> built = new ArrayList<>();
         for (String module : modules) {
-            Path description = checkout.resolve(module).resolve(TestModule.DESCRIPTION);
-            while (!Files.exists(description)) {
-                if (maven.waitFor(200, TimeUnit.MILLISECONDS) && !Files.exists(description)) {
-                    return List.of();
-                }
-            }
             built.add(TestModule.read(checkout, module));
         }
         return built;

@@ -15,7 +15,6 @@ final class Report {
     private final PrintStream out;
     private final long startNanos = System.nanoTime();
     private final List<Result> results = new ArrayList<>();
-    private boolean hasBuildFailed;
 
     Report(PrintStream out) {
         this.out = out;
@@ -31,13 +30,8 @@ final class Report {
         progress("%-10s %s".formatted(result.status(), timed(result)));
     }
 
-    /// Counts findings of the linter, which come while tests run, as one failure.
-    synchronized void addFailedBuild() {
-        hasBuildFailed = true;
-    }
-
     synchronized boolean hasFailures() {
-        return hasBuildFailed || results.stream().anyMatch(Result::hasFailed);
+        return results.stream().anyMatch(Result::hasFailed);
     }
 
     synchronized void printSummary() {
@@ -55,17 +49,11 @@ final class Report {
                 all(Event.Kind.SKIPPED)
                         .map(skip -> skip.field(0) + ": " + skip.field(1))
                         .distinct());
-        section(
-                "Failed",
-                Stream.concat(
-                        results.stream().flatMap(Report::failures),
-                        hasBuildFailed
-                                ? Stream.of("the build, with the errors above")
-                                : Stream.empty()));
+        section("Failed", results.stream().flatMap(Report::failures));
         out.printf(
                 "%n%d passed, %d failed, %d skipped%n",
                 all(Event.Kind.PASSED).count(),
-                all(Event.Kind.FAILED).count() + (hasBuildFailed ? 1 : 0),
+                all(Event.Kind.FAILED).count(),
                 all(Event.Kind.SKIPPED).count());
     }
 

@@ -63,11 +63,10 @@ public final class TestRunner {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> endProcesses(main)));
         report.progress("building; the logs are in " + logs);
         Build build = new Build(checkout, options, logs.resolve("build.log"));
-        List<TestModule> modules = build.awaitModules();
-        if (modules.isEmpty()) {
-            build.awaitSuccess(out);
+        if (!build.awaitSuccess(out)) {
             return false;
         }
+        List<TestModule> modules = build.modules();
         List<Suite> suites =
                 Suites.select(
                         Suites.discover(modules, options.tags()),
@@ -81,9 +80,7 @@ public final class TestRunner {
         } else {
             runOnce(Stream.concat(suites.stream(), repeatedSeeds(modules).stream()).toList());
         }
-        if (!build.awaitSuccess(out)) {
-            report.addFailedBuild();
-        }
+
         report.progress("done");
         return !report.hasFailures();
     }

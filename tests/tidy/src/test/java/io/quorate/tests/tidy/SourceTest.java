@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// What every source file keeps to.
@@ -149,23 +148,6 @@ class SourceTest {
         }
         silent.removeAll(described);
         assertThat(silent).isEmpty();
-    }
-
-    /// The compiler passes over a folder that is missing from its list, or misspelled there.
-    @Test
-    void errorProneChecksEveryModule() {
-        Path root = Code.root();
-        String lint = Code.read(root.resolve("tests/lint/pom.xml"));
-        List<String> folders =
-                Code.moduleFolders(root).stream()
-                        .flatMap(module ->
-                                Stream.of(module + "/src/main/java", module + "/src/test/java"))
-                        .filter(folder -> Files.isDirectory(root.resolve(folder)))
-                        .toList();
-        assertThat(folders)
-                .contains("sql/engine/src/main/java", "tests/sim/src/test/java")
-                .allMatch(folder ->
-                        lint.contains("<root>${project.basedir}/../../" + folder + "</root>"));
     }
 
     /// Without a tag the long tier would never run the long form.

@@ -1,5 +1,5 @@
 /// How the code is laid out and reads, kept by tests: module order, doors, cycles, forbidden
-/// interfaces, formatting, documentation.
+/// interfaces, documentation.
 @NullMarked
 package io.quorate.tests.tidy;
 

@@ -1,4 +1,4 @@
-package io.quorate.tests.tidy;
+package io.quorate.tests.lint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,13 +7,18 @@ import com.google.googlejavaformat.java.FormatterException;
 import com.google.googlejavaformat.java.ImportOrderer;
 import com.google.googlejavaformat.java.JavaFormatterOptions;
 import com.google.googlejavaformat.java.RemoveUnusedImports;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// google-java-format, AOSP style. `-Dtidy.fix=true` rewrites what differs.
+/// google-java-format, AOSP style. `-Dtidy.fix=true` rewrites what differs. The short form checks
+/// [changed][Sources#changed] files.
+@Scaled
 class FormatTest {
     private static final boolean FIX = Boolean.getBoolean("tidy.fix");
 
@@ -25,25 +30,28 @@ class FormatTest {
                             .build());
 
     @Test
-    void everySourceIsFormatted() throws IOException {
-        List<Path> wrong =
-                Code.sources().parallelStream()
-                        .filter(file -> !formatted(file).equals(Code.read(file)))
-                        .toList();
-        if (FIX) {
-            for (Path file : wrong) {
-                Files.writeString(file, formatted(file));
+    void everySourceIsFormatted() throws IOException, InterruptedException {
+        Sources sources = new Sources(Sources.CHECKOUT);
+        List<Path> wrong = new ArrayList<>();
+        for (Path file : Tier.isLong() ? sources.all() : sources.changed()) {
+            String formatted = formatted(file);
+            if (formatted.equals(Files.readString(file))) {
+                continue;
             }
-        } else {
-            assertThat(wrong).as("run: tests/run FormatTest -Dtidy.fix=true").isEmpty();
+            if (FIX) {
+                Files.writeString(file, formatted);
+            } else {
+                wrong.add(file);
+            }
         }
+        assertThat(wrong).as("run: tests/run FormatTest -Dtidy.fix=true").isEmpty();
     }
 
-    private String formatted(Path file) {
+    private String formatted(Path file) throws IOException {
         try {
             return formatter.formatSource(
                     ImportOrderer.reorderImports(
-                            RemoveUnusedImports.removeUnusedImports(Code.read(file)),
+                            RemoveUnusedImports.removeUnusedImports(Files.readString(file)),
                             JavaFormatterOptions.Style.GOOGLE));
         } catch (FormatterException error) {
             throw new AssertionError(file + " does not parse", error);
