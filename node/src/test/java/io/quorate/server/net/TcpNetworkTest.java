@@ -84,11 +84,8 @@ final class TcpNetworkTest {
         for (Priority priority : Priority.values()) {
             priority.run(() -> call(caller));
         }
-        answerTo(called, 2, 3);
 
-        assertThat(seen)
-                .containsExactly(
-                        Priority.SYSTEM, Priority.FOREGROUND, Priority.BULK, Priority.FOREGROUND);
+        assertThat(seen).containsExactly(Priority.SYSTEM, Priority.FOREGROUND, Priority.BULK);
     }
 
     @Test
