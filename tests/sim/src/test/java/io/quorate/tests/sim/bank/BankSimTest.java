@@ -40,7 +40,7 @@ class BankSimTest {
     @Test
     void moneyIsNeitherMadeNorLostThoughDisksAreLost() {
         AtomicInteger lost = new AtomicInteger();
-        new SeedRunner(2, 500)
+        new SeedRunner(1, 500)
                 .run(seed -> lost.addAndGet(BankRun.runLosingDisks(seed, Switches.NONE)));
         assertThat(lost).as("disks lost").hasPositiveValue();
     }
