@@ -1,5 +1,6 @@
 package io.quorate.testing;
 
+import static io.quorate.testing.Seeds.single;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,7 +40,7 @@ class SeedsTest {
     @Test
     void aStaticFieldGetsNoSeed() {
         class Holder {
-            static final long SEED = Seeds.single(1);
+            static final long SEED = single(1);
         }
         assertThatThrownBy(() -> assertThat(Holder.SEED).isOne())
                 .hasRootCauseInstanceOf(IllegalStateException.class);
