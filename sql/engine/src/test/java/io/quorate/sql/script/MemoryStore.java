@@ -208,7 +208,7 @@ public final class MemoryStore implements TransactionManager {
 
         @Override
         public View view() {
-            TreeMap<ByteSlice, Optional<ByteSlice>> pinned = new TreeMap<>(writes);
+            TreeMap<ByteSlice, Optional<ByteSlice>> pinned = new TreeMap<>(shown());
             return new View() {
                 @Override
                 public void read(Runnable action) {
