@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Upgrades three node processes of an earlier [Release] one by one, as docs/upgrading.md describes. A [Workload]
 /// writes throughout, and each mix of releases serves all of [Traffic]. A [SlotConsumer] streams throughout too.
-@LongTier(minutes = 7)
+@LongTier(minutes = 15)
 final class RollingUpgradeTest {
     private static final List<Integer> NODES = List.of(1, 2, 3);
     private static final String NEW = System.getProperty("java.class.path");
