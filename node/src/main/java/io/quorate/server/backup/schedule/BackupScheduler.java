@@ -1,18 +1,15 @@
 package io.quorate.server.backup.schedule;
 
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.backup.NodeTasks;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.internal.job.Jobs;
-import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Isolation;
-import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
-import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.OwnTransactions;
+import io.quorate.txn.internal.StoredRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -32,14 +29,11 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
     private static final long STOP_NANOS = 5_000_000_000L;
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private static final TransactionOptions OPTIONS =
-            new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, false, false, 0);
-
     private final Env env;
-    private final TransactionManager transactions;
+    private final OwnTransactions transactions;
     private final NodeTasks tasks;
     private final BackupSchedule schedule;
-    private final ByteSlice key;
+    private final StoredRecord<ScheduleState> row;
     private final long retryMillis;
     private final Runnable stop;
 
@@ -58,10 +52,10 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
             NodeTasks tasks,
             BackupSchedule schedule) {
         this.env = env;
-        this.transactions = transactions;
+        this.transactions = new OwnTransactions(new NodeTransactions(transactions));
         this.tasks = tasks;
         this.schedule = schedule;
-        key = ScheduleState.key(schedule.name());
+        row = ScheduleState.TABLE.row(schedule.name());
         retryMillis = Math.min(RETRY_MILLIS_MAX, schedule.every().toMillis() / 4);
         lastGoodNanos = env.clock().nanos();
         pausedUntilNanos = lastGoodNanos;
@@ -158,26 +152,18 @@ public final class BackupScheduler implements JobSource, AutoCloseable {
 
     /// @param change gets the state and the oracle's time
     private Seen update(BiFunction<ScheduleState, Long, ScheduleState> change) {
-        Transaction transaction = transactions.begin(OPTIONS);
-        try {
-            ByteSlice value = transaction.get(key);
+        return transactions.call(transaction -> {
+            ScheduleState stored = row.read(transaction);
             long nowMillis = transaction.start().millis();
             ScheduleState state =
                     change.apply(
-                            value == null
-                                    ? ScheduleState.created(nowMillis)
-                                    : ScheduleState.decode(value),
-                            nowMillis);
+                            stored == null ? ScheduleState.created(nowMillis) : stored, nowMillis);
             lastGoodNanos = env.clock().nanos() - state.ageMillis(nowMillis) * NANOS_PER_MILLI;
-            ByteSlice changed = state.encode();
-            if (!changed.equals(value)) {
-                transaction.put(key, changed);
-                transaction.commit(Timestamp.MAX);
+            if (!state.equals(stored)) {
+                row.write(transaction, state);
             }
             return new Seen(state, nowMillis);
-        } finally {
-            transaction.rollback();
-        }
+        });
     }
 
     /// Stops a running backup, which another node then continues.

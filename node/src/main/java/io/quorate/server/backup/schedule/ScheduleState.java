@@ -1,12 +1,11 @@
 package io.quorate.server.backup.schedule;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Fixed;
 import io.quorate.server.backup.BackupRotation.Taken;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.internal.RecordTable;
 import java.time.Duration;
 
 /// What the nodes share about one schedule, stored under `bs` and its name. Times are the oracle's.
@@ -16,12 +15,8 @@ import java.time.Duration;
 /// @param runner identifies the run that holds the lease; 0 if none does
 /// @param busyUntilMillis no run begins before it: the end of the lease, or of the pause after a failure
 record ScheduleState(long createdMillis, Taken last, @Fixed long runner, long busyUntilMillis) {
-
-    private static final Codec<ScheduleState> CODEC = Codecs.versioned(1, ScheduleState.class);
-
-    static ByteSlice key(String name) {
-        return ByteSlice.utf8("bs" + name);
-    }
+    static final RecordTable<ScheduleState> TABLE =
+            new RecordTable<>(ByteSlice.utf8("bs"), Codecs.versioned(1, ScheduleState.class));
 
     static ScheduleState created(long nowMillis) {
         return new ScheduleState(nowMillis, new Taken(0, Timestamp.ZERO, ""), 0, 0);
@@ -49,13 +44,5 @@ record ScheduleState(long createdMillis, Taken last, @Fixed long runner, long bu
 
     ScheduleState busy(long newRunner, long untilMillis) {
         return new ScheduleState(createdMillis, last, newRunner, untilMillis);
-    }
-
-    ByteSlice encode() {
-        return Codecs.encode(CODEC, this);
-    }
-
-    static ScheduleState decode(ByteSlice value) {
-        return CODEC.read(new ByteReader(value));
     }
 }

@@ -18,6 +18,7 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.OwnTransactions;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -40,7 +41,8 @@ record BackupPlanner(
         Timestamp at =
                 new OwnTransactions(transactions)
                         .call(transaction -> {
-                            if (parent != null && Hold.read(transaction, parent.backup()) == null) {
+                            if (parent != null
+                                    && Hold.row(parent.backup()).read(transaction) == null) {
                                 throw new QuorateException(
                                                 ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
                                                 "this cluster does not know the previous backup")
@@ -49,11 +51,9 @@ record BackupPlanner(
                             }
                             Timestamp now = transaction.start();
                             Hold.forgetOld(transaction);
-                            new Hold(
-                                            backup,
-                                            parent == null ? now : parent.at(),
-                                            now.millis() + holdMillis)
-                                    .write(transaction);
+                            Timestamp held = parent == null ? now : parent.at();
+                            Hold.row(backup)
+                                    .write(transaction, new Hold(held, now.millis() + holdMillis));
                             return now;
                         });
         List<BackupService.Span> spans =

@@ -28,6 +28,7 @@ import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.OwnTransactions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -121,24 +122,26 @@ public final class Backups implements BackupService {
     public void hold(Point point, long millis) {
         own.run(transaction -> {
             // A backup that retried through a recovery has read parts of two histories.
-            if (Hold.read(transaction, point.backup()) == null) {
+            if (Hold.row(point.backup()).read(transaction) == null) {
                 throw new QuorateException(
                                 ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
                                 "this backup did not begin on this cluster")
                         .withHint("The cluster was recovered or replaced. Take a full backup.");
             }
-            new Hold(point.backup(), point.at(), transaction.start().millis() + millis)
-                    .write(transaction);
+            Hold.row(point.backup())
+                    .write(
+                            transaction,
+                            new Hold(point.at(), transaction.start().millis() + millis));
         });
     }
 
     @Override
     public void release(long backup) {
         own.run(transaction -> {
-            Hold hold = Hold.read(transaction, backup);
+            Hold hold = Hold.row(backup).read(transaction);
             long now = transaction.start().millis();
             if (hold != null && hold.untilMillis() > now) {
-                new Hold(backup, hold.at(), now).write(transaction);
+                Hold.row(backup).write(transaction, new Hold(hold.at(), now));
             }
         });
     }
@@ -215,7 +218,7 @@ public final class Backups implements BackupService {
 
     /// Whether the backup's [Hold] is still recorded.
     public boolean knows(long backup) {
-        return own.call(transaction -> Hold.read(transaction, backup) != null);
+        return own.call(transaction -> Hold.row(backup).read(transaction) != null);
     }
 
     /// Throws if a restore has closed the cluster. Reads nothing while a database is open.

@@ -12,6 +12,7 @@ import io.quorate.sql.internal.PartialRestore;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.OwnTransactions;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -69,26 +70,26 @@ final class PartialRestores implements PartialRestore {
         if (whole != null) {
             throw whole.refusal();
         }
-        PartialRestoreState state = PartialRestoreState.read(transaction, id);
+        PartialRestoreState state = PartialRestoreState.row(id).read(transaction);
         if (state == null) {
             PartialRestoreState.forgetOld(transaction);
             Hold.forgetOld(transaction);
             long firstStorage = meta.allocateIds(Math.max(1, part.storageCount()));
             state =
                     new PartialRestoreState(
-                            id, transaction.start(), firstStorage, part.storageCount(), false);
-            state.write(transaction, transaction.start());
+                            transaction.start(), firstStorage, part.storageCount(), false);
+            PartialRestoreState.row(id).overwrite(transaction, state, transaction.start());
         }
-        hold(state, transaction);
+        hold(id, state, transaction);
         return state;
     }
 
     /// Garbage collection takes storage without a name only once it has passed the time of its first rows.
-    private static void hold(PartialRestoreState state, InternalTransaction transaction) {
+    private static void hold(long id, PartialRestoreState state, InternalTransaction transaction) {
         long nowMillis = transaction.start().millis();
-        Hold hold = Hold.read(transaction, state.id());
+        Hold hold = Hold.row(id).read(transaction);
         if (hold == null || hold.untilMillis() - nowMillis < HOLD_MILLIS / 2) {
-            new Hold(state.id(), state.start(), nowMillis + HOLD_MILLIS).write(transaction);
+            Hold.row(id).write(transaction, new Hold(state.start(), nowMillis + HOLD_MILLIS));
         }
     }
 
@@ -106,7 +107,7 @@ final class PartialRestores implements PartialRestore {
                             "a restore takes only rows of its own tables");
                 }
             }
-            hold(state, transaction);
+            hold(id, state, transaction);
             ingester.ingest(rows, state.start(), transaction.start());
         });
     }
@@ -141,7 +142,7 @@ final class PartialRestores implements PartialRestore {
         }
         part.restore(state.firstStorage(), meta, session);
         session.changes().storageChanges().adopt(state.start());
-        state.finished().write(transaction, readAt);
+        PartialRestoreState.row(id).overwrite(transaction, state.finished(), readAt);
     }
 
     private List<String> change(SelectedPart part, boolean commits, Consumer<DdlSession> change) {
@@ -152,7 +153,7 @@ final class PartialRestores implements PartialRestore {
     }
 
     private static PartialRestoreState stateOf(long id, InternalTransaction transaction) {
-        PartialRestoreState state = PartialRestoreState.read(transaction, id);
+        PartialRestoreState state = PartialRestoreState.row(id).read(transaction);
         if (state == null) {
             throw notRunning();
         }

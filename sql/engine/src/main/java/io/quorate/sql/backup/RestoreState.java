@@ -1,7 +1,6 @@
 package io.quorate.sql.backup;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.error.ErrorCode;
@@ -9,6 +8,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.BackupService;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.StoredRecord;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -16,15 +16,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param start the rows are committed just after it, however often they are sent
 record RestoreState(BackupService.Point point, Phase phase, Timestamp start) {
-    private static final ByteSlice KEY = ByteSlice.utf8("br");
-    private static final Codec<RestoreState> CODEC =
-            Codecs.versioned(
-                    1,
-                    Codecs.record(RestoreState.class)
-                            .with(
-                                    "phase",
-                                    Codecs.mapped(
-                                            Codecs.of(String.class), Phase::name, Phase::valueOf)));
+    private static final Codec<Phase> PHASE =
+            Codecs.mapped(Codecs.of(String.class), Phase::name, Phase::valueOf);
+
+    /// Absent if no restore was begun.
+    static final StoredRecord<RestoreState> ROW =
+            new StoredRecord<>(
+                    ByteSlice.utf8("br"),
+                    Codecs.versioned(1, Codecs.record(RestoreState.class).with("phase", PHASE)));
 
     /// Stored by name.
     enum Phase {
@@ -34,27 +33,13 @@ record RestoreState(BackupService.Point point, Phase phase, Timestamp start) {
         FINISHED
     }
 
-    /// Null if no restore was begun.
-    static @Nullable RestoreState read(InternalTransaction transaction) {
-        ByteSlice value = transaction.statement().get(KEY);
-        return value == null ? null : CODEC.read(new ByteReader(value));
-    }
-
     static @Nullable RestoreState unfinished(InternalTransaction transaction) {
-        RestoreState state = read(transaction);
+        RestoreState state = ROW.read(transaction);
         return state == null || state.phase == Phase.FINISHED ? null : state;
-    }
-
-    static void delete(InternalTransaction transaction) {
-        transaction.statement().delete(KEY);
     }
 
     RestoreState in(Phase next) {
         return new RestoreState(point, next, start);
-    }
-
-    void write(InternalTransaction transaction) {
-        transaction.statement().put(KEY, Codecs.encode(CODEC, this));
     }
 
     /// For all who come while it is not finished.

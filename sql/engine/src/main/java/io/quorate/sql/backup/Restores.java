@@ -27,6 +27,7 @@ import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.OwnTransactions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +121,7 @@ final class Restores {
                 throw notEmpty();
             }
             CatalogImage.replace(store, transaction, rowsOf(catalog));
-            state.in(Phase.FINISHED).write(transaction);
+            RestoreState.ROW.write(transaction, state.in(Phase.FINISHED));
         });
         awaitCatalogEverywhere();
         log.info("restore finished at={}", point.at());
@@ -205,7 +206,7 @@ final class Restores {
             throw notEmpty();
         }
         RestoreState state = new RestoreState(point, Phase.CLOSING, transaction.start());
-        state.write(transaction);
+        RestoreState.ROW.write(transaction, state);
         CatalogImage.allowConnections(store, transaction, false);
         return state;
     }
@@ -217,10 +218,10 @@ final class Restores {
             return true;
         }
         if (isEmpty(transaction)) {
-            state.in(Phase.LOADING).write(transaction);
+            RestoreState.ROW.write(transaction, state.in(Phase.LOADING));
             return true;
         }
-        RestoreState.delete(transaction);
+        RestoreState.ROW.delete(transaction);
         CatalogImage.allowConnections(store, transaction, true);
         return false;
     }
@@ -235,7 +236,7 @@ final class Restores {
 
     private static RestoreState stateOf(
             InternalTransaction transaction, BackupService.Point point) {
-        RestoreState state = RestoreState.read(transaction);
+        RestoreState state = RestoreState.ROW.read(transaction);
         if (state == null || !state.point().equals(point)) {
             throw notRunning();
         }

@@ -7,8 +7,6 @@ import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Catalog;
@@ -17,12 +15,10 @@ import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.catalog.statistics.UsageTally.Count;
 import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Isolation;
-import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.OwnTransactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,11 +37,9 @@ final class UsageStore {
     private static final int BATCH_ROWS = 512;
     private static final int ATTEMPTS_MAX = 5;
     private static final Codec<Row> CODEC = Codecs.versioned(1, Row.class);
-    private static final TransactionOptions OPTIONS =
-            new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, false, false, 0);
 
     private final NodeId node;
-    private final NodeTransactions transactions;
+    private final OwnTransactions transactions;
 
     /// @param batch the id of the last one that was added
     record Row(Timestamp batch, List<Count> counts) {}
@@ -60,7 +54,9 @@ final class UsageStore {
 
     UsageStore(NodeId node, NodeTransactions transactions) {
         this.node = node;
-        this.transactions = transactions;
+        this.transactions =
+                new OwnTransactions(transactions)
+                        .retrying(ATTEMPTS_MAX, OwnTransactions::isConflict);
     }
 
     List<Batch> batchesOf(List<Count> counts, Catalog catalog) {
@@ -88,7 +84,7 @@ final class UsageStore {
     }
 
     void add(Batch batch) {
-        write(transaction -> {
+        transactions.run(transaction -> {
             Timestamp id = batch.id == null ? transaction.start() : batch.id;
             batch.id = id;
             Map<ByteSlice, ByteSlice> stored =
@@ -111,8 +107,7 @@ final class UsageStore {
 
     /// @param counts to which the saved ones are added
     UsageTotals read(long scope, UsageTally counts) {
-        InternalTransaction transaction = transactions.begin(OPTIONS);
-        try {
+        return transactions.dryRun(transaction -> {
             forEach(
                     transaction,
                     key(COUNTS, scope),
@@ -123,14 +118,12 @@ final class UsageStore {
                     RESETS,
                     row -> resets.put(databaseOfReset(row), new ByteReader(row.value()).getLong()));
             return new UsageTotals(counts, resets);
-        } finally {
-            transaction.rollback();
-        }
+        });
     }
 
     /// Deletes some counters of a database and its tables.
     void reset(long database, Predicate<UsageCounter> which) {
-        write(transaction -> {
+        transactions.run(transaction -> {
             UnaryOperator<List<Count>> rest =
                     counts -> counts.stream().filter(each -> !which.test(each.counter())).toList();
             rewrite(transaction, key(COUNTS, database), rest);
@@ -143,7 +136,7 @@ final class UsageStore {
 
     /// @param newest loads the catalog, which must not be older than the rows
     void removeDropped(Supplier<Catalog> newest) {
-        write(transaction -> {
+        transactions.run(transaction -> {
             transaction.statement().readTimestamp();
             Catalog catalog = newest.get();
             rewrite(
@@ -207,24 +200,5 @@ final class UsageStore {
             out.putLong(number);
         }
         return out.intoSlice();
-    }
-
-    /// Runs a transaction, again after a conflict.
-    private void write(Consumer<InternalTransaction> body) {
-        for (int attempt = 1; ; attempt++) {
-            InternalTransaction transaction = transactions.begin(OPTIONS);
-            try {
-                body.accept(transaction);
-                transaction.commit(Timestamp.MAX);
-                return;
-            } catch (QuorateException error) {
-                if (attempt == ATTEMPTS_MAX
-                        || !error.sqlState().equals(ErrorCode.SERIALIZATION_FAILURE.sqlState())) {
-                    throw error;
-                }
-            } finally {
-                transaction.rollback();
-            }
-        }
     }
 }

@@ -11,14 +11,13 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.sql.catalog.Subscription;
-import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
+import io.quorate.txn.internal.OwnTransactions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,24 +38,14 @@ public record SubscriptionRows(InternalTransaction transaction, long oid) {
     private static final Codec<SubscriptionProgress> PROGRESS =
             Codecs.versioned(1, SubscriptionProgress.class);
     private static final Codec<Copy> COPY = Codecs.versioned(1, Copy.class);
-    private static final TransactionOptions OPTIONS =
-            new TransactionOptions(Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, false, false, 0);
 
     record Copy(@Fixed long position) {}
 
     /// Runs work in a transaction of its own, once.
     public static <T> T call(
             NodeTransactions transactions, long oid, Function<SubscriptionRows, T> work) {
-        InternalTransaction transaction = transactions.begin(OPTIONS);
-        try {
-            T result = work.apply(new SubscriptionRows(transaction, oid));
-            if (transaction.hasWrites()) {
-                transaction.commit(Timestamp.MAX);
-            }
-            return result;
-        } finally {
-            transaction.rollback();
-        }
+        return new OwnTransactions(transactions, Isolation.READ_COMMITTED, LockMode.PESSIMISTIC)
+                .call(transaction -> work.apply(new SubscriptionRows(transaction, oid)));
     }
 
     public Optional<SubscriptionProgress> progress() {

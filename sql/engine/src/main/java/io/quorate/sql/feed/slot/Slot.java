@@ -1,10 +1,6 @@
 package io.quorate.sql.feed.slot;
 
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Added;
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.Codec;
-import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -32,8 +28,6 @@ public record Slot(
         @Fixed long emptyUntil,
         @Added(1) @Nullable SlotStatistics statistics) {
     public static final String PLUGIN = "pgoutput";
-
-    private static final Codec<Slot> CODEC = Codecs.versioned(1, Slot.class);
 
     /// Numbered by position in stored forms.
     public enum State {
@@ -154,13 +148,5 @@ public record Slot(
                 sent,
                 emptyUntil,
                 statistics == null ? report : statistics.plus(report));
-    }
-
-    ByteSlice encode() {
-        return Codecs.encode(CODEC, this);
-    }
-
-    static Slot decode(ByteSlice value) {
-        return CODEC.read(new ByteReader(value));
     }
 }

@@ -1,20 +1,18 @@
 package io.quorate.sql.feed.slot;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.env.Cancellation;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
-import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.feed.log.Lsn;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
-import java.util.ArrayList;
+import io.quorate.txn.internal.OwnTransactions;
+import io.quorate.txn.internal.RecordTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -25,12 +23,10 @@ import org.jspecify.annotations.Nullable;
 public record SlotStore(NodeTransactions transactions) {
     public static final int SLOTS_MAX = 64;
 
-    private static final ByteSlice PREFIX = ByteSlice.utf8("f");
-    public static final KeyRange ROWS = KeyRange.prefix(PREFIX);
+    private static final RecordTable<Slot> TABLE =
+            new RecordTable<>(ByteSlice.utf8("f"), Codecs.versioned(1, Slot.class));
+    public static final KeyRange ROWS = KeyRange.prefix(TABLE.prefix());
     private static final int TRIES = 16;
-
-    private static final TransactionOptions OPTIONS =
-            new TransactionOptions(Isolation.SERIALIZABLE, LockMode.OPTIMISTIC, false, false, 0);
 
     /// In order of name.
     public List<Slot> all() {
@@ -38,7 +34,8 @@ public record SlotStore(NodeTransactions transactions) {
     }
 
     public @Nullable Slot find(String name) {
-        return call(transaction -> Optional.ofNullable(read(transaction, name))).orElse(null);
+        return call(transaction -> Optional.ofNullable(TABLE.row(name).read(transaction)))
+                .orElse(null);
     }
 
     /// Stores a slot that is being created. The caller holds the lock of its name, which no slot has.
@@ -51,7 +48,7 @@ public record SlotStore(NodeTransactions transactions) {
                                 "all replication slots are in use")
                         .withHint("A cluster has at most " + SLOTS_MAX + ". Drop one.");
             }
-            Slot other = read(transaction, name);
+            Slot other = TABLE.row(name).read(transaction);
             if (other != null && other.state() != Slot.State.CREATING) {
                 throw alreadyExists(name);
             }
@@ -69,7 +66,7 @@ public record SlotStore(NodeTransactions transactions) {
                             position,
                             0,
                             null);
-            transaction.statement().put(key(name), slot.encode());
+            TABLE.row(name).write(transaction, slot);
             return slot;
         });
     }
@@ -77,13 +74,13 @@ public record SlotStore(NodeTransactions transactions) {
     /// Changes the stored form of a slot, and returns the result. Throws UNDEFINED_OBJECT if it was dropped.
     public Slot update(Slot slot, UnaryOperator<Slot> change) {
         return call(transaction -> {
-            Slot stored = read(transaction, slot.name());
+            Slot stored = TABLE.row(slot.name()).read(transaction);
             if (stored == null || stored.id() != slot.id()) {
                 throw missing(slot.name());
             }
             Slot changed = change.apply(stored);
             if (!changed.equals(stored)) {
-                transaction.statement().put(key(slot.name()), changed.encode());
+                TABLE.row(slot.name()).write(transaction, changed);
             }
             return changed;
         });
@@ -92,9 +89,9 @@ public record SlotStore(NodeTransactions transactions) {
     /// Does nothing if it is gone.
     public void delete(Slot slot) {
         call(transaction -> {
-            Slot stored = read(transaction, slot.name());
+            Slot stored = TABLE.row(slot.name()).read(transaction);
             if (stored != null && stored.id() == slot.id()) {
-                transaction.statement().delete(key(slot.name()));
+                TABLE.row(slot.name()).delete(transaction);
             }
             return slot;
         });
@@ -108,8 +105,10 @@ public record SlotStore(NodeTransactions transactions) {
 
     /// What a slot's row becomes when the cluster is recovered: its consumer may be ahead of the data. Empty to delete it.
     public static Optional<ByteSlice> afterRecovery(ByteSlice row) {
-        Slot slot = Slot.decode(row);
-        return slot.needsSession() ? Optional.empty() : Optional.of(slot.lostInRecovery().encode());
+        Slot slot = Codecs.decode(TABLE.codec(), row);
+        return slot.needsSession()
+                ? Optional.empty()
+                : Optional.of(Codecs.encode(TABLE.codec(), slot.lostInRecovery()));
     }
 
     public static QuorateException missing(String name) {
@@ -123,49 +122,21 @@ public record SlotStore(NodeTransactions transactions) {
     }
 
     private static List<Slot> all(InternalTransaction transaction) {
-        List<Slot> slots = new ArrayList<>();
-        try (Transaction.RowCursor rows = transaction.statement().scan(ROWS, false, 0)) {
-            for (KeyValue row = rows.next(); row != null; row = rows.next()) {
-                slots.add(Slot.decode(row.value()));
-            }
-        }
-        return slots;
-    }
-
-    private static @Nullable Slot read(InternalTransaction transaction, String name) {
-        ByteSlice value = transaction.statement().get(key(name));
-        return value == null ? null : Slot.decode(value);
-    }
-
-    private static ByteSlice key(String name) {
-        return PREFIX.concat(ByteSlice.utf8(name));
+        return List.copyOf(TABLE.readAll(transaction).values());
     }
 
     private <T> T call(Function<InternalTransaction, T> body) {
-        for (int tries = 1; ; tries++) {
-            InternalTransaction transaction = transactions.begin(OPTIONS);
-            try {
-                T result = body.apply(transaction);
-                if (transaction.hasWrites()) {
-                    transaction.commit(Timestamp.MAX);
-                }
-                return result;
-            } catch (QuorateException error) {
-                if (error.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN) {
-                    // The client's own transaction is not in doubt.
-                    throw new QuorateException(
-                            ErrorCode.CANNOT_CONNECT_NOW,
-                            "the replication slots do not answer",
-                            error);
-                }
-                if (tries == TRIES
-                        || !error.sqlState().equals(ErrorCode.SERIALIZATION_FAILURE.sqlState())) {
-                    throw error;
-                }
-            } finally {
-                transaction.rollback();
+        try {
+            return new OwnTransactions(transactions, Isolation.SERIALIZABLE, LockMode.OPTIMISTIC)
+                    .retrying(TRIES, OwnTransactions::isConflict)
+                    .call(body);
+        } catch (QuorateException error) {
+            if (error.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN) {
+                // The client's own transaction is not in doubt.
+                throw new QuorateException(
+                        ErrorCode.CANNOT_CONNECT_NOW, "the replication slots do not answer", error);
             }
-            Cancellation.check();
+            throw error;
         }
     }
 }
