@@ -28,18 +28,12 @@ import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.backup.BackupAccess;
 import io.quorate.sql.backup.BackupSession;
 import io.quorate.sql.backup.Backups;
-import io.quorate.sql.backup.DrivenJobs;
 import io.quorate.sql.backup.HistoryRetention;
-import io.quorate.sql.bind.Binder;
-import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.store.CatalogStore;
-import io.quorate.sql.ddl.DdlExecutor;
-import io.quorate.sql.ddl.DdlStatements;
 import io.quorate.sql.ddl.legacy.BackgroundUpgrade;
 import io.quorate.sql.ddl.online.JobResumer;
 import io.quorate.sql.ddl.region.PlacementCache;
@@ -50,37 +44,21 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.DeadStorages;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TemporaryRows;
-import io.quorate.sql.ddl.statistics.ClusterUsage;
-import io.quorate.sql.ddl.statistics.StatisticsKeeper;
-import io.quorate.sql.ddl.statistics.TableSampler;
 import io.quorate.sql.exec.RowClosures;
-import io.quorate.sql.exec.backfill.Builds;
-import io.quorate.sql.exec.distributed.ClusterStages;
 import io.quorate.sql.exec.spill.NodeMemory;
-import io.quorate.sql.exec.spill.TemporaryFiles;
-import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.feed.slot.SlotKeeper;
-import io.quorate.sql.feed.slot.SlotPositions;
-import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.internal.LoginLog;
 import io.quorate.sql.internal.ProcessIds;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.internal.replication.Publisher;
-import io.quorate.sql.largeobject.LargeObjectIds;
-import io.quorate.sql.lock.ClusterLocks;
-import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.monitor.ClusterEvents;
-import io.quorate.sql.monitor.StatementMonitor;
-import io.quorate.sql.notify.NotificationHub;
 import io.quorate.sql.optimize.Planner;
-import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.Delegates;
 import io.quorate.sql.session.SqlSession;
 import io.quorate.sql.session.SubscriberSession;
 import io.quorate.sql.session.audit.LoginAudit;
 import io.quorate.sql.session.forward.ForwardingNode;
-import io.quorate.sql.session.plancache.PlanCache;
 import io.quorate.sql.session.service.CatalogUpgrade;
 import io.quorate.sql.session.service.DatabaseAccess;
 import io.quorate.sql.session.service.Logins;
@@ -90,18 +68,7 @@ import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.subscription.Subscriptions;
-import io.quorate.sql.system.ColocationGroupsView;
-import io.quorate.sql.system.EventsView;
-import io.quorate.sql.system.JobsView;
-import io.quorate.sql.system.LinksView;
 import io.quorate.sql.system.RelationSizes;
-import io.quorate.sql.system.StatementsView;
-import io.quorate.sql.system.SystemCatalog;
-import io.quorate.sql.system.TableRegionsView;
-import io.quorate.sql.system.TableSizesView;
-import io.quorate.sql.system.replication.SlotViews;
-import io.quorate.sql.system.replication.SubscriptionViews;
-import io.quorate.sql.type.SessionFormat;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.api.TimestampOracle;
@@ -116,7 +83,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
@@ -143,8 +109,6 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
     private final Env env;
     private final ClusterMeta meta;
     private final SchemaManager schemas;
-    private final TemporaryFiles files;
-    private final ClusterStages stages;
     private final Services services;
     private final Delegates delegates;
     private final ForwardingNode forwarding;
@@ -245,144 +209,29 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
         this.env = env;
         this.meta = meta;
         NodeTransactions transactions = new NodeTransactions(manager);
-        Functions functions = Functions.builtin();
+        ServiceFactory factory =
+                new ServiceFactory(env, transactions, oracle, meta, regions, memory, processors);
         LogSettings logSettings = new LogSettings(this::currentCatalog);
-        StatementMonitor monitor = new StatementMonitor(env, meta::nodes, logSettings::slowMillis);
         events = new ClusterEvents(env, meta::nodes);
-        SlotStore replicationSlots = new SlotStore(transactions);
-        ChangeLog changeLog = new ChangeLog(env, transactions, oracle);
-        ClusterLocks locks = new ClusterLocks(env, meta, oracle, transactions.waitGraph());
-        Supplier<SessionLocks> backgroundLocks =
-                () -> locks.open(freeProcessId(), () -> 0, () -> {});
-        Jobs jobs = new Jobs(env, regions, processors, transactions, meta::nodes, backgroundLocks);
-        SystemCatalog system =
-                systemCatalog(
-                        transactions,
-                        regions,
-                        functions,
-                        memory,
-                        monitor,
-                        jobs,
-                        new SlotPositions(replicationSlots, changeLog));
-        schemas =
-                new SchemaManager(
-                        env,
-                        transactions,
-                        oracle,
-                        meta,
-                        new CatalogStore(system.views()),
-                        backgroundLocks);
-        files = new TemporaryFiles(env.disk(), env.metrics());
+        services =
+                factory.create(
+                        planner,
+                        limits,
+                        logSettings,
+                        events,
+                        new ClusterSessions(env, meta::nodes, new OwnSessions()),
+                        this::freeProcessId,
+                        (target, name, replicates) -> publishers.connect(target, name, replicates));
+        schemas = services.schemas();
         slots = new ConnectionSlots(limits);
         logins = new Logins(env, schemas);
-        stages =
-                new ClusterStages(
-                        env, transactions, regions, meta, functions, memory, files, processors);
-
-        DdlExecutor ddl = new DdlExecutor(schemas, meta, regions);
-        Sequences sequences = new Sequences(env, transactions);
-        ClusterSessions clusterSessions = new ClusterSessions(env, meta::nodes, new OwnSessions());
-        Binder binder = new Binder(functions);
-        ClusterUsage usage = new ClusterUsage(schemas, transactions, meta::nodes, locks::isHost);
-        TableSampler sampler =
-                new TableSampler(
-                        env, jobs, regions, transactions, functions, TableSampler.Limits.STANDARD);
-        services =
-                new Services(
-                        env,
-                        transactions,
-                        meta,
-                        schemas,
-                        ddl,
-                        new DdlStatements(ddl, schemas, meta, clusterSessions, sequences),
-                        sequences,
-                        new LargeObjectIds(meta::allocateIds),
-                        new StatisticsKeeper(
-                                jobs,
-                                sampler,
-                                usage,
-                                locks::isHost,
-                                schemas,
-                                (table, schema) -> binder.generatedOf(table, plainContext(schema))),
-                        usage,
-                        binder,
-                        planner,
-                        new PlanCache(limits.heap()),
-                        system.functions(),
-                        memory,
-                        limits,
-                        files,
-                        stages,
-                        jobs,
-                        new Builds(
-                                env,
-                                jobs,
-                                transactions,
-                                schemas::newTimestamp,
-                                regions,
-                                functions,
-                                memory,
-                                files,
-                                processors),
-                        clusterSessions,
-                        locks,
-                        new NotificationHub(env, transactions, oracle, meta::nodes),
-                        changeLog,
-                        replicationSlots,
-                        (target, name, replicates) -> publishers.connect(target, name, replicates),
-                        monitor,
-                        logSettings,
-                        regions,
-                        new SessionClock(env.clock()).nowMicros());
         delegates = new Delegates(services, this::freeProcessId);
         forwarding = delegates.gateway();
-        backups =
-                new Backups(
-                        env,
-                        transactions,
-                        oracle,
-                        meta,
-                        schemas.store(),
-                        services.sessions(),
-                        regions,
-                        this::changeSchema,
-                        new DrivenJobs(env, jobs, meta::nodes, processors));
+        backups = factory.backups(services, this::changeSchema);
         components.onStop(services.plans().budget()::close);
         components.onStop(services.notifications()::stop);
         registerCallbacks(transactions, logSettings);
         registerGauges(memory, limits);
-    }
-
-    private SystemCatalog systemCatalog(
-            NodeTransactions transactions,
-            RegionClient regions,
-            Functions functions,
-            NodeMemory memory,
-            StatementMonitor monitor,
-            Jobs jobs,
-            SlotPositions positions) {
-        SubscriptionViews subscriptions = new SubscriptionViews(transactions, env.clock());
-        return new SystemCatalog(
-                env.metrics(),
-                functions,
-                memory.systemViewBytesMax(),
-                List.of(
-                        StatementsView.of(monitor),
-                        TableRegionsView.of(regions),
-                        TableSizesView.of(env, regions),
-                        EventsView.of(events),
-                        LinksView.of(meta),
-                        subscriptions.status(),
-                        JobsView.of(jobs.registry()),
-                        ColocationGroupsView.of()),
-                contents -> {
-                    new SlotViews(positions).register(contents);
-                    subscriptions.register(contents);
-                });
-    }
-
-    private static BindContext plainContext(Schema schema) {
-        return new BindContext(schema, List.of(), SessionFormat.DEFAULT);
     }
 
     /// Other threads may call these at once, so they are registered when all fields are set.
@@ -571,8 +420,8 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
     /// Deletes what queries of an earlier process left, and starts the engine's components. [#close] stops them in the reverse
     /// order, also after a failure here.
     public void start() {
-        files.clear();
-        stages.start();
+        services.files().clear();
+        services.stages().start();
         services.builds().start();
         components.start(services.locks()::start, services.locks()::stop);
         components.start(schemas::start, schemas::stop);

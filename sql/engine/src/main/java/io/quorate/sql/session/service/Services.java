@@ -11,7 +11,7 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.statistics.ClusterUsage;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.exec.backfill.Builds;
-import io.quorate.sql.exec.runtime.Stages;
+import io.quorate.sql.exec.distributed.ClusterStages;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.feed.log.ChangeLog;
@@ -50,7 +50,7 @@ public record Services(
         NodeMemory memory,
         ClientLimits limits,
         TemporaryFiles files,
-        Stages stages,
+        ClusterStages stages,
         Jobs jobs,
         Builds builds,
         ClusterSessions sessions,

@@ -1,0 +1,204 @@
+package io.quorate.sql;
+
+import io.quorate.common.env.Env;
+import io.quorate.region.api.RegionClient;
+import io.quorate.sql.activity.ClusterSessions;
+import io.quorate.sql.api.ClientLimits;
+import io.quorate.sql.backup.Backups;
+import io.quorate.sql.backup.DrivenJobs;
+import io.quorate.sql.backup.SchemaSessions;
+import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.catalog.store.CatalogStore;
+import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.DdlStatements;
+import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.statistics.ClusterUsage;
+import io.quorate.sql.ddl.statistics.StatisticsKeeper;
+import io.quorate.sql.ddl.statistics.TableSampler;
+import io.quorate.sql.exec.backfill.Builds;
+import io.quorate.sql.exec.distributed.ClusterStages;
+import io.quorate.sql.exec.spill.NodeMemory;
+import io.quorate.sql.exec.spill.TemporaryFiles;
+import io.quorate.sql.feed.log.ChangeLog;
+import io.quorate.sql.feed.slot.SlotPositions;
+import io.quorate.sql.feed.slot.SlotStore;
+import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.internal.job.Jobs;
+import io.quorate.sql.internal.replication.Publisher;
+import io.quorate.sql.largeobject.LargeObjectIds;
+import io.quorate.sql.lock.ClusterLocks;
+import io.quorate.sql.lock.SessionLocks;
+import io.quorate.sql.monitor.ClusterEvents;
+import io.quorate.sql.monitor.StatementMonitor;
+import io.quorate.sql.notify.NotificationHub;
+import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.sequence.Sequences;
+import io.quorate.sql.session.plancache.PlanCache;
+import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.setting.LogSettings;
+import io.quorate.sql.session.transaction.SessionClock;
+import io.quorate.sql.system.ColocationGroupsView;
+import io.quorate.sql.system.EventsView;
+import io.quorate.sql.system.JobsView;
+import io.quorate.sql.system.LinksView;
+import io.quorate.sql.system.StatementsView;
+import io.quorate.sql.system.SystemCatalog;
+import io.quorate.sql.system.TableRegionsView;
+import io.quorate.sql.system.TableSizesView;
+import io.quorate.sql.system.replication.SlotViews;
+import io.quorate.sql.system.replication.SubscriptionViews;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.TimestampOracle;
+import io.quorate.txn.internal.NodeTransactions;
+import java.util.List;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/// Builds the [Services] of a node on its lower layers. [QuorateSql] starts and stops them.
+///
+/// @param processors that the node can count on
+record ServiceFactory(
+        Env env,
+        NodeTransactions transactions,
+        TimestampOracle oracle,
+        ClusterMeta meta,
+        RegionClient regions,
+        NodeMemory memory,
+        int processors) {
+    private static final Functions FUNCTIONS = Functions.builtin();
+
+    /// @param processIds gives an unused process id, under which background work takes locks
+    Services create(
+            Planner planner,
+            ClientLimits limits,
+            LogSettings logSettings,
+            ClusterEvents events,
+            ClusterSessions sessions,
+            IntSupplier processIds,
+            Publisher.Connector publishers) {
+        ClusterLocks locks = new ClusterLocks(env, meta, oracle, transactions.waitGraph());
+        Supplier<SessionLocks> backgroundLocks =
+                () -> locks.open(processIds.getAsInt(), () -> 0, () -> {});
+        Jobs jobs = new Jobs(env, regions, processors, transactions, meta::nodes, backgroundLocks);
+
+        // Every catalog includes the system views, so what they show is built before the schemas.
+        StatementMonitor monitor = new StatementMonitor(env, meta::nodes, logSettings::slowMillis);
+        SlotStore slots = new SlotStore(transactions);
+        ChangeLog changeLog = new ChangeLog(env, transactions, oracle);
+        SystemCatalog system =
+                systemCatalog(monitor, events, jobs, new SlotPositions(slots, changeLog));
+        CatalogStore store = new CatalogStore(system.views());
+        SchemaManager schemas =
+                new SchemaManager(env, transactions, oracle, meta, store, backgroundLocks);
+
+        TemporaryFiles files = new TemporaryFiles(env.disk(), env.metrics());
+        DdlExecutor ddl = new DdlExecutor(schemas, meta, regions);
+        Sequences sequences = new Sequences(env, transactions);
+        Binder binder = new Binder(FUNCTIONS);
+        ClusterUsage usage = new ClusterUsage(schemas, transactions, meta::nodes, locks::isHost);
+        return new Services(
+                env,
+                transactions,
+                meta,
+                schemas,
+                ddl,
+                new DdlStatements(ddl, schemas, meta, sessions, sequences),
+                sequences,
+                new LargeObjectIds(meta::allocateIds),
+                statistics(jobs, usage, locks, schemas, binder),
+                usage,
+                binder,
+                planner,
+                new PlanCache(limits.heap()),
+                system.functions(),
+                memory,
+                limits,
+                files,
+                stages(files),
+                jobs,
+                builds(jobs, schemas, files),
+                sessions,
+                locks,
+                new NotificationHub(env, transactions, oracle, meta::nodes),
+                changeLog,
+                slots,
+                publishers,
+                monitor,
+                logSettings,
+                regions,
+                new SessionClock(env.clock()).nowMicros());
+    }
+
+    Backups backups(Services services, SchemaSessions schemaSessions) {
+        return new Backups(
+                env,
+                transactions,
+                oracle,
+                meta,
+                services.schemas().store(),
+                services.sessions(),
+                regions,
+                schemaSessions,
+                new DrivenJobs(env, services.jobs(), meta::nodes, processors));
+    }
+
+    private SystemCatalog systemCatalog(
+            StatementMonitor monitor, ClusterEvents events, Jobs jobs, SlotPositions positions) {
+        SubscriptionViews subscriptions = new SubscriptionViews(transactions, env.clock());
+        return new SystemCatalog(
+                env.metrics(),
+                FUNCTIONS,
+                memory.systemViewBytesMax(),
+                List.of(
+                        StatementsView.of(monitor),
+                        TableRegionsView.of(regions),
+                        TableSizesView.of(env, regions),
+                        EventsView.of(events),
+                        LinksView.of(meta),
+                        subscriptions.status(),
+                        JobsView.of(jobs.registry()),
+                        ColocationGroupsView.of()),
+                contents -> {
+                    new SlotViews(positions).register(contents);
+                    subscriptions.register(contents);
+                });
+    }
+
+    private StatisticsKeeper statistics(
+            Jobs jobs,
+            ClusterUsage usage,
+            ClusterLocks locks,
+            SchemaManager schemas,
+            Binder binder) {
+        return new StatisticsKeeper(
+                jobs,
+                new TableSampler(
+                        env, jobs, regions, transactions, FUNCTIONS, TableSampler.Limits.STANDARD),
+                usage,
+                locks::isHost,
+                schemas,
+                (table, schema) ->
+                        binder.generatedOf(
+                                table, new BindContext(schema, List.of(), SessionFormat.DEFAULT)));
+    }
+
+    private ClusterStages stages(TemporaryFiles files) {
+        return new ClusterStages(
+                env, transactions, regions, meta, FUNCTIONS, memory, files, processors);
+    }
+
+    private Builds builds(Jobs jobs, SchemaManager schemas, TemporaryFiles files) {
+        return new Builds(
+                env,
+                jobs,
+                transactions,
+                schemas::newTimestamp,
+                regions,
+                FUNCTIONS,
+                memory,
+                files,
+                processors);
+    }
+}
