@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -40,14 +41,28 @@ public final class OldData {
     public static void load(String name, TransactionManager store, ClusterMeta meta) {
         meta.allocateIds(IDS);
         Transaction writer = begin(store);
+        rows(name).forEach(writer::put);
+        writer.commit(Timestamp.MAX);
+    }
+
+    /// Replaces the loaded rows of one script with those of a script that continues it. The former become history.
+    public static void replace(String loaded, String next, TransactionManager store) {
+        Transaction writer = begin(store);
+        rows(loaded).keySet().forEach(writer::delete);
+        rows(next).forEach(writer::put);
+        writer.commit(Timestamp.MAX);
+    }
+
+    private static Map<ByteSlice, ByteSlice> rows(String name) {
+        Map<ByteSlice, ByteSlice> rows = new LinkedHashMap<>();
         resource(name + ".rows")
                 .lines()
                 .map(line -> line.split("=", -1))
                 .forEach(row ->
-                        writer.put(
+                        rows.put(
                                 ByteSlice.wrap(HEX.parseHex(row[0])),
                                 ByteSlice.wrap(HEX.parseHex(row[1]))));
-        writer.commit(Timestamp.MAX);
+        return rows;
     }
 
     static List<String> statements(String name) {

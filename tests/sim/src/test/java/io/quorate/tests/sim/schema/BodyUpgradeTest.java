@@ -3,6 +3,9 @@ package io.quorate.tests.sim.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.NodeId;
+import io.quorate.sql.script.OldData;
+import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +61,24 @@ final class BodyUpgradeTest {
         scenario.upgrade();
         Connection client = scenario.connect(2);
         client.run(copy);
+        assertThat(scenario.connect(3).query("SELECT u.f()")).isEqualTo("7");
+    }
+
+    /// That version did not log the drops of schemas.
+    @Test
+    void aSchemaThatVersion3DroppedIsFoundOnlyByItsTime() {
+        scenario.followHistoryRetention();
+        scenario.startWith("kept-schema");
+        Cluster.Node node = scenario.cluster().node(new NodeId(1));
+        long before = scenario.world.call(node.env(), () -> node.tso().oracle().next().value());
+        scenario.world.run(
+                node.env(),
+                () -> OldData.replace("kept-schema", "dropped-schema", node.transactions()));
+        scenario.upgrade();
+        Connection client = scenario.connect(2);
+        assertThat(client.query("SELECT to_regnamespace('s')")).isEqualTo("null");
+        assertThat(client.query("FLASHBACK SCHEMA s TO BEFORE DROP")).isEqualTo("ERROR 3F000");
+        client.run("FLASHBACK SCHEMA s AS OF SYSTEM TIME " + before + " RENAME TO u");
         assertThat(scenario.connect(3).query("SELECT u.f()")).isEqualTo("7");
     }
 
