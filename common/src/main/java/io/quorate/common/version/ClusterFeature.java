@@ -19,6 +19,7 @@ public enum ClusterFeature {
     JSON_PATH_CLASSES(5, "a JSON path with the character classes of a locale"),
     WRITER_IDS(5, "a transaction id other than the start"),
     CHECKED_MODIFIERS(5, "a record that the types of a table have been checked"),
+    CONVERTED_ROOTS(5, "a conversion of partitions that are published as one table"),
     ;
 
     private final int since;

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param isViaRoot whether a partition's changes are those of its topmost published ancestor
 /// @param includesGenerated whether a table without a column list is published with its generated columns
 /// @param tables in order of the tables' oids
+/// @param convertedRoots the oids of the tables that it published while their partitions shared their storage. Subscribers know
+///     each as one table, so it stays the target of its partitions even without `isViaRoot`
 public record Publication(
         long oid,
         String name,
@@ -23,7 +25,8 @@ public record Publication(
         boolean isViaRoot,
         boolean includesGenerated,
         List<Member> tables,
-        List<SchemaMember> schemas)
+        List<SchemaMember> schemas,
+        List<Long> convertedRoots)
         implements CatalogObject {
 
     /// Numbered by position in stored forms.
@@ -75,6 +78,10 @@ public record Publication(
                     : listed;
         }
 
+        public boolean leadsToConvertedRoot() {
+            return publication.convertedRoots.contains(target.oid());
+        }
+
         public @Nullable String filter() {
             return member == null ? null : member.expressionSql();
         }
@@ -84,6 +91,7 @@ public record Publication(
         actions = actions.stream().distinct().sorted().toList();
         tables = tables.stream().sorted(Comparator.comparingLong(Member::relationOid)).toList();
         schemas = List.copyOf(schemas);
+        convertedRoots = List.copyOf(convertedRoots);
     }
 
     public static boolean isPublishable(TableDescriptor table) {
@@ -115,24 +123,39 @@ public record Publication(
         return null;
     }
 
-    /// Null if it does not publish the table. A partitioned table has a route only [via the root][#isViaRoot].
+    /// Null if it does not publish the table. A partitioned table has a route only if its partitions are published as an ancestor.
     public @Nullable Route routeOf(TableDescriptor table, Schema schema) {
-        if (!isPublishable(table) || (table.isPartitioned() && !isViaRoot)) {
+        if (!isPublishable(table)) {
             return null;
         }
         List<TableDescriptor> lineage = Hierarchy.lineage(table, schema);
         for (int level = lineage.size() - 1; level >= 0; level--) {
             TableDescriptor above = lineage.get(level);
             if (member(above.oid()) != null || hasSchemaOf(above, schema)) {
-                TableDescriptor target = isViaRoot ? above : table;
+                return routeAmong(lineage.subList(0, level + 1), schema);
+            }
+        }
+        return null;
+    }
+
+    /// Leads to the topmost of a table and its published ancestors that can be a target; null if none can.
+    private @Nullable Route routeAmong(List<TableDescriptor> lineage, Schema schema) {
+        for (int level = lineage.size() - 1; level >= 0; level--) {
+            TableDescriptor target = lineage.get(level);
+            if (canTarget(target)) {
                 return new Route(
                         this,
                         target,
-                        isViaRoot ? level : 0,
+                        level,
                         hasSchemaOf(target, schema) ? null : member(target.oid()));
             }
         }
         return null;
+    }
+
+    /// Whether consumers can see changes under the table's name.
+    public boolean canTarget(TableDescriptor table) {
+        return !table.isPartitioned() || isViaRoot || convertedRoots.contains(table.oid());
     }
 
     /// The tables as consumers see them, in order of oid.
@@ -174,7 +197,8 @@ public record Publication(
                 viaRoot,
                 includesGenerated,
                 tables,
-                schemas);
+                schemas,
+                convertedRoots);
     }
 
     public Publication withGenerated(boolean areIncluded) {
@@ -191,13 +215,24 @@ public record Publication(
                 isViaRoot,
                 includesGenerated,
                 newTables,
-                newSchemas);
+                newSchemas,
+                convertedRoots);
+    }
+
+    public Publication withConvertedRoot(long table, boolean isConverted) {
+        List<Long> roots = new ArrayList<>(convertedRoots);
+        roots.removeIf(root -> root == table);
+        if (isConverted) {
+            roots.add(table);
+        }
+        return RecordCopy.of(this).set(Publication::convertedRoots).to(roots).build();
     }
 
     @Override
     public Publication renumbered(IdMap ids) {
         return RecordCopy.of(this)
                 .map(Publication::oid, ids::id)
+                .mapEach(Publication::convertedRoots, ids::id)
                 .mapEach(Publication::tables, each -> each.renumbered(ids))
                 .mapEach(
                         Publication::schemas,

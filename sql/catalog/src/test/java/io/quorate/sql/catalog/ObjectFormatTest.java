@@ -17,7 +17,7 @@ class ObjectFormatTest {
     /// A new component changes the samples. Record a new checksum then, after checking that the old bytes are still read.
     @ParameterizedTest
     @CsvSource({
-        "DATABASE, 2049654559",
+        "DATABASE, 6506099",
         "ROLE, 3452225386",
         "SCHEMA, 4082985100",
         "TYPE, 1215094862",

@@ -22,6 +22,7 @@ import io.quorate.sql.ddl.hierarchy.TreeIndexes;
 import io.quorate.sql.ddl.legacy.PartitionUpgrade;
 import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
+import io.quorate.sql.ddl.publication.ConvertedRoots;
 import io.quorate.sql.ddl.publication.PublicationChanges;
 import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.region.RegionAdmin;
@@ -657,8 +658,10 @@ public final class DdlExecutor {
         addReferring(targets, statement.cascade(), session);
         targets.values().forEach(target -> session.refusePending(target, "TRUNCATE TABLE"));
         SchemaTransaction changes = session.changes();
-        changes.lock(DdlLock.DISCARD, targets.values());
+        changes.lock(
+                ConvertedRoots.lockToDiscard(targets.keySet(), changes.known()), targets.values());
         targets.values().forEach(target -> session.fireTruncate(target, true));
+        ConvertedRoots.logDeletions(targets.keySet(), session);
         for (TableDescriptor target : targets.values()) {
             TableDescriptor table = changes.known().table(target.oid());
             if (table != null) {

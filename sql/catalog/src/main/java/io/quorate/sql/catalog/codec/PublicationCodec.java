@@ -1,5 +1,7 @@
 package io.quorate.sql.catalog.codec;
 
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.sql.catalog.Publication;
@@ -12,7 +14,9 @@ final class PublicationCodec {
     /// A bit each. Cluster version 3 has only the first.
     enum Option {
         VIA_ROOT,
-        GENERATED_COLUMNS
+        GENERATED_COLUMNS,
+        /// A list of those follows the layout. Set from cluster version 5 on.
+        CONVERTED_ROOTS
     }
 
     record Layout(
@@ -25,15 +29,23 @@ final class PublicationCodec {
             List<Publication.Member> tables,
             List<Publication.SchemaMember> schemas) {}
 
+    private static final Codec<Layout> LAYOUT =
+            Codecs.record(Layout.class)
+                    .with("actions", PartCodecs.bits(Publication.Action.class))
+                    .with("options", PartCodecs.bits(Option.class));
+    private static final Codec<List<Long>> ROOTS = Codecs.list(Long.class);
+
     static final Codec<Publication> CODEC =
-            Codecs.mapped(
-                    Codecs.record(Layout.class)
-                            .with("actions", PartCodecs.bits(Publication.Action.class))
-                            .with("options", PartCodecs.bits(Option.class)),
-                    PublicationCodec::toLayout,
-                    PublicationCodec::fromLayout);
+            Codecs.of(PublicationCodec::write, PublicationCodec::read);
 
     private PublicationCodec() {}
+
+    private static void write(Publication publication, ByteWriter out) {
+        LAYOUT.write(toLayout(publication), out);
+        if (!publication.convertedRoots().isEmpty()) {
+            ROOTS.write(publication.convertedRoots(), out);
+        }
+    }
 
     private static Layout toLayout(Publication publication) {
         Set<Option> options = EnumSet.noneOf(Option.class);
@@ -42,6 +54,9 @@ final class PublicationCodec {
         }
         if (publication.includesGenerated()) {
             options.add(Option.GENERATED_COLUMNS);
+        }
+        if (!publication.convertedRoots().isEmpty()) {
+            options.add(Option.CONVERTED_ROOTS);
         }
         return new Layout(
                 publication.oid(),
@@ -54,7 +69,8 @@ final class PublicationCodec {
                 publication.schemas());
     }
 
-    private static Publication fromLayout(Layout stored) {
+    private static Publication read(ByteReader in) {
+        Layout stored = LAYOUT.read(in);
         return new Publication(
                 stored.oid,
                 stored.name,
@@ -64,6 +80,7 @@ final class PublicationCodec {
                 stored.options.contains(Option.VIA_ROOT),
                 stored.options.contains(Option.GENERATED_COLUMNS),
                 stored.tables,
-                stored.schemas);
+                stored.schemas,
+                stored.options.contains(Option.CONVERTED_ROOTS) ? ROOTS.read(in) : List.of());
     }
 }

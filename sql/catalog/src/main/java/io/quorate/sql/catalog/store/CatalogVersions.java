@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -70,6 +71,10 @@ public final class CatalogVersions {
             case TypeDescriptor type -> add(type);
             case RoutineDescriptor routine -> add(routine);
             case DatabaseDescriptor.Extension extension -> add(AvailableExtension.of(extension));
+            case Publication publication ->
+                    required.addIf(
+                            !publication.convertedRoots().isEmpty(),
+                            ClusterFeature.CONVERTED_ROOTS);
             default -> {}
         }
     }

@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.ddl.backfill.TableRewrites;
+import io.quorate.sql.ddl.publication.ConvertedRoots;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.EmbeddedTypes;
@@ -76,7 +77,7 @@ final class Removal {
                     .filter(parent -> !objects.containsKey(parent.oid()))
                     .forEach(each -> changes.lock(DdlLock.childrenExclusivelyOf(each), each));
         }
-        changes.lock(DdlLock.DISCARD, dropped);
+        changes.lock(ConvertedRoots.lockToDiscard(objects.keySet(), changes.known()), dropped);
         changes.lock(DdlLock.ALTER, tables(parts.keySet()));
     }
 
@@ -93,6 +94,7 @@ final class Removal {
 
     /// Rows are rewritten after the definitions that could object are gone, and while their types and functions still exist.
     void run() {
+        ConvertedRoots.logDeletions(objects.keySet(), session);
         parts.forEach(this::removeDefinitions);
         objects.values().stream().filter(Relation.class::isInstance).forEach(changes::remove);
         parts.forEach(this::removeData);

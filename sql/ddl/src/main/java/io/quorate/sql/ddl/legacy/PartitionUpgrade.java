@@ -3,9 +3,11 @@ package io.quorate.sql.ddl.legacy;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Acls;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.catalog.Replication.Identity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
@@ -17,6 +19,7 @@ import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.publication.ConvertedRoots;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlLock;
@@ -59,20 +62,19 @@ public final class PartitionUpgrade {
                 .toList();
     }
 
-    /// Upgrades the table that holds the rows of a relation, if it needs that, on behalf of another statement. Throws 55000 if
-    /// a slot would then stream its rows under the names of its partitions, which subscribers of the table skip.
+    /// Upgrades the table that holds the rows of a relation, if it needs that, on behalf of another statement. Throws 0A000 if
+    /// a slot would then stream its rows under the names of its partitions, as it can before cluster version 5.
     public static void run(@Nullable Relation relation, DdlSession session) {
         Relation stored = relation instanceof TablePart part ? part.table() : relation;
         if (stored instanceof TableDescriptor table && table.partitioning() != null) {
             Schema schema = session.changes().known();
-            if (schema.replication().isCapturing()
+            if (!session.changes().allows(ClusterFeature.CONVERTED_ROOTS)
+                    && schema.replication().isCapturing()
                     && schema.replication().routesOf(table, schema).stream()
                             .anyMatch(route -> !route.publication().isViaRoot())) {
-                throw new QuorateException(
-                                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE, publishedWarning(table))
-                        .withHint(
-                                "Set publish_via_partition_root in its publications, or run %s and copy the table to its subscribers again."
-                                        .formatted(COMMAND));
+                throw ClusterFeature.refusal(
+                        "converting the partitions of published table \"" + table.name() + "\"",
+                        ClusterFeature.CONVERTED_ROOTS.since());
             }
             runOnCommand(table, session);
         }
@@ -88,7 +90,8 @@ public final class PartitionUpgrade {
         }
     }
 
-    /// Upgrades a table that nobody has asked for, unless that would change what subscribers receive.
+    /// Upgrades a table that nobody has asked for, unless it is published: an UPDATE that moves a row to another partition is
+    /// afterwards streamed as a deletion and an insertion.
     static void runUnattended(long oid, DdlSession session) {
         Schema schema = session.changes().known();
         TableDescriptor table = schema.table(oid);
@@ -97,7 +100,8 @@ public final class PartitionUpgrade {
         }
         if (!schema.replication().routesOf(table, schema).isEmpty()) {
             throw new QuorateException(
-                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE, publishedWarning(table));
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "table \"" + table.name() + "\" is published");
         }
         // Writers lock a view before its table.
         for (TablePart part : TablePart.of(table)) {
@@ -106,11 +110,6 @@ public final class PartitionUpgrade {
                     .forEach(view -> session.changes().lock(DdlLock.MAY_ALTER, view.relation()));
         }
         run(table, session);
-    }
-
-    private static String publishedWarning(TableDescriptor table) {
-        return "table \"%s\" is published, and its subscribers may lack its partitions"
-                .formatted(table.name());
     }
 
     private void upgrade(TableDescriptor found) {
@@ -133,10 +132,6 @@ public final class PartitionUpgrade {
         session.notice(
                 "00000",
                 "moving the rows of \"" + old.name() + "\" into storage of their partitions");
-        boolean isPublished = !before.replication().routesOf(old, before).isEmpty();
-        if (isPublished) {
-            session.warn("01000", publishedWarning(old));
-        }
         List<ListedTable> listed =
                 ListedTable.of(before, before.tablesWithParts()).stream()
                         .filter(each ->
@@ -187,24 +182,28 @@ public final class PartitionUpgrade {
                     TableChanges.current(changes, each.table()),
                     session);
             changes.temporary().wrote(each.table());
-            if (isPublished) {
-                copyIdentity(before.replication().identityOf(old.oid()), each);
-            }
         }
+        keepPublished(
+                TableChanges.current(changes, old), before.replication().routesOf(old, before));
     }
 
-    /// Gives a partition the replica identity of its table, by which its rows have been published so far.
-    private void copyIdentity(Identity ofTable, ListedTable partition) {
-        long index =
-                partition.table().indexes().stream()
-                        .filter(each -> partition.storedOid(each.oid()) == ofTable.index())
-                        .mapToLong(each -> oidOf(each.oid()))
-                        .findAny()
-                        .orElse(0);
-        changes.put(
-                changes.known()
-                        .replication()
-                        .with(new Identity(partition.table().oid(), ofTable.kind(), index)));
+    /// Has the table's publications go on streaming it as one table. The copy of its rows is not logged.
+    private void keepPublished(TableDescriptor root, List<Publication.Route> routes) {
+        if (routes.isEmpty()) {
+            return;
+        }
+        Hierarchy.tree(root, changes.known()).stream()
+                .skip(1)
+                .forEach(partition -> ConvertedRoots.inheritIdentity(partition, changes));
+        if (changes.allows(ClusterFeature.CONVERTED_ROOTS)) {
+            routes.forEach(
+                    route -> changes.put(route.publication().withConvertedRoot(root.oid(), true)));
+        } else {
+            session.warn(
+                    "01000",
+                    "table \"%s\" is published, and its subscribers may lack its partitions"
+                            .formatted(root.name()));
+        }
     }
 
     /// Rows that begin with the oid of their partition, in its order.

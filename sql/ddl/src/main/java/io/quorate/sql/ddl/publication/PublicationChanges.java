@@ -71,6 +71,7 @@ public record PublicationChanges(DdlSession session) {
                         false,
                         false,
                         List.of(),
+                        List.of(),
                         List.of());
         put(added(withOptions(empty, create.options()), create.objects()));
     }
@@ -283,9 +284,7 @@ public record PublicationChanges(DdlSession session) {
         for (Member member : publication.tables()) {
             TableDescriptor table = tableOf(member);
             boolean hasList = !member.columnIds().isEmpty();
-            if (table.isPartitioned()
-                    && !publication.isViaRoot()
-                    && (hasList || member.expressionSql() != null)) {
+            if (!publication.canTarget(table) && (hasList || member.expressionSql() != null)) {
                 throw new QuorateException(
                                 ErrorCode.INVALID_PARAMETER_VALUE,
                                 "cannot use %s for relation \"%s\""

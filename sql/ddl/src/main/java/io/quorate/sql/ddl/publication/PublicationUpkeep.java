@@ -80,6 +80,7 @@ public final class PublicationUpkeep {
             }
         }
         session.changes().put(replication);
+        ConvertedRoots.alignIdentities(before, session.changes());
         if (replication.isCapturing()) {
             blockOlderWriters(
                     replication.publications().equals(before.replication().publications())
@@ -95,6 +96,11 @@ public final class PublicationUpkeep {
         Identity identity = replication.identityOf(old.oid());
         if (now == null) {
             result = result.with(new Identity(old.oid(), Identity.DEFAULT, 0));
+            for (Publication publication : replication.publications()) {
+                if (publication.convertedRoots().contains(old.oid())) {
+                    result = result.with(publication.withConvertedRoot(old.oid(), false));
+                }
+            }
         } else if (identity.kind() == Identity.INDEX) {
             for (int id : identity.columnIdsIn(now)) {
                 if (!column(now, id).notNull()) {
@@ -106,7 +112,7 @@ public final class PublicationUpkeep {
                 }
             }
         }
-        for (Publication publication : replication.publications()) {
+        for (Publication publication : result.publications()) {
             Member member = publication.member(old.oid());
             Member next =
                     member == null || now == null ? null : following(member, old, now, publication);

@@ -19,7 +19,6 @@ import java.util.List;
 public final class ReplicaIdentities {
     private ReplicaIdentities() {}
 
-    /// Waits for the table's writers, since it decides what they log of old rows.
     public static void set(
             AlterAction.SetReplicaIdentity action, TableDescriptor table, DdlSession session) {
         SchemaTransaction changes = session.changes();
@@ -36,7 +35,14 @@ public final class ReplicaIdentities {
                         index == null ? 0 : usable(index.text(), table, changes.known()).oid());
         if (changes.temporary().has(table)) {
             session.notice("01000", "REPLICA IDENTITY has no effect on a temporary table");
-        } else if (!identity.equals(changes.known().replication().identityOf(table.oid()))) {
+        } else {
+            put(identity, table, changes);
+        }
+    }
+
+    /// Waits for the table's writers, since it decides what they log of old rows.
+    static void put(Identity identity, TableDescriptor table, SchemaTransaction changes) {
+        if (!identity.equals(changes.known().replication().identityOf(table.oid()))) {
             changes.lock(DdlLock.REBUILD, Hierarchy.withPartitions(table, changes.known()));
             changes.put(changes.known().replication().with(identity));
         }

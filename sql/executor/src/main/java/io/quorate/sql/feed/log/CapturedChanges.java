@@ -83,6 +83,15 @@ public final class CapturedChanges {
         return published == null ? null : new TableCapture(this, published, names.get());
     }
 
+    /// As [#of], for changes that only some of the table's publications get.
+    public TableCapture along(
+            List<Publication.Route> routes,
+            TableDescriptor table,
+            Schema schema,
+            ObjectNames names) {
+        return new TableCapture(this, new PublishedTable(table, routes, schema), names);
+    }
+
     @SuppressWarnings("ReferenceEquality") // Schemas are immutable, and costly to compare.
     private @Nullable PublishedTable published(TableDescriptor table, Schema schema) {
         if (tablesSchema != null && tablesSchema != schema) {
@@ -94,7 +103,7 @@ public final class CapturedChanges {
         tablesSchema = schema;
         PublishedTable known = tables.get(table.oid());
         if (known == null || !known.isFor(table)) {
-            known = new PublishedTable(table, schema);
+            known = new PublishedTable(table, schema.replication().routesOf(table, schema), schema);
             tables.put(table.oid(), known);
         }
         return known.isPublished() ? known : null;

@@ -33,11 +33,11 @@ final class PublishedTable {
     private @Nullable Layout layout;
     private @Nullable ByteSlice encodedLayout;
 
-    PublishedTable(TableDescriptor table, Schema schema) {
+    PublishedTable(TableDescriptor table, List<Publication.Route> routes, Schema schema) {
         this.table = table;
+        this.routes = routes;
         this.schema = schema;
         Replication replication = schema.replication();
-        routes = replication.routesOf(table, schema);
         identity = replication.identityOf(table.oid());
         keyIds = identity.columnIdsIn(table);
         int actions = 0;

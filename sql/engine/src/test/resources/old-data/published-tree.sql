@@ -1,0 +1,19 @@
+-- cluster version 2
+
+CREATE TABLE p (k int PRIMARY KEY, v int NOT NULL, secret text) PARTITION BY RANGE (k)
+
+-- cluster version 3
+
+CREATE PUBLICATION everything FOR ALL TABLES
+
+CREATE PUBLICATION filtered FOR TABLE p (k, v) WHERE (k > 1)
+
+CREATE PUBLICATION via_root FOR TABLE p WITH (publish_via_partition_root)
+
+CREATE TABLE low PARTITION OF p FOR VALUES FROM (0) TO (10)
+
+CREATE TABLE high PARTITION OF p FOR VALUES FROM (10) TO (20) PARTITION BY RANGE (k)
+
+CREATE TABLE leaf PARTITION OF high DEFAULT
+
+INSERT INTO p VALUES (1, 0, 'a'), (11, 0, 'b')
