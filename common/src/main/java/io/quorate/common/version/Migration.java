@@ -6,7 +6,12 @@ import io.quorate.common.env.Env;
 ///
 /// No step stores a mark of completion: each finds its remaining work in the data itself. It therefore resumes after a
 /// crash, and also converts what a restore or FLASHBACK brings back. Old forms stay readable, so only the first step delays
-/// the start of a node. Add a new step at the end. See `docs/internals/storage-format.md`.
+/// the start of a node.
+///
+/// Each step is run by the layer that owns its data: for the cluster, for each store or for each table. The later steps do not wait
+/// for each other, so a busy table or a full store holds up nothing else.
+///
+/// Add a new step at the end. See `docs/internals/storage-format.md`.
 public enum Migration {
     /// Leaves a retired cluster version, before a node opens its data (`VersionMigration`).
     CLUSTER_VERSION(0, "cluster version"),

@@ -67,12 +67,23 @@ public final class VersionMigration {
     /// Returns once the node is at a supported version, which may take any time. Throws 55000 if it holds the retired version,
     /// or if another node still runs at it.
     public void run() {
-        ClusterMap map = directory.map();
-        if (!map.isRetired()) {
-            consent();
-            return;
-        }
         int held = HoldFile.read(env.disk());
+        if (directory.map().isRetired()) {
+            migrate(held);
+        } else {
+            consent();
+        }
+        // A late member may have learned the new version from a peer before this step.
+        if (held < TARGET) {
+            log.warn(
+                    "the hold in raft/hold has ended, and the file can be deleted held={} cluster_version={}",
+                    held,
+                    directory.map().version());
+        }
+    }
+
+    private void migrate(int held) {
+        ClusterMap map = directory.map();
         boolean isHeld = map.version() <= held && held < TARGET;
         if (isHeld && !hasPeerMigrated()) {
             throw new QuorateException(
@@ -87,11 +98,10 @@ public final class VersionMigration {
         awaitMembers(VersionRange.SUPPORTED.contains(held));
         directory.leaveRetiredVersion();
         log.warn(
-                "migration done, there is no way back step={} from={} to={} ended_hold={}",
+                "migration done, there is no way back step={} from={} to={}",
                 Migration.CLUSTER_VERSION,
                 map.version(),
-                TARGET,
-                isHeld);
+                TARGET);
     }
 
     private void consent() {

@@ -2,19 +2,26 @@ package io.quorate.tests.sim.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tso.internal.HoldFile;
+import io.quorate.tso.internal.VersionMigration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /// A cluster leaves version 3 only with all nodes stopped, and never against a hold.
 final class RetiredVersionTest {
@@ -82,6 +89,27 @@ final class RetiredVersionTest {
         assertServesAt(4);
         restart(OLD, 3);
         assertRefused("the cluster runs at version 4");
+    }
+
+    @Test
+    void aNodeThatKnowsTheNewVersionReportsItsEndedHold() {
+        scenario.upgrade();
+        hold(3, 3);
+        Logger logger = (Logger) LoggerFactory.getLogger(VersionMigration.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.list = new CopyOnWriteArrayList<>();
+        lines.start();
+        Level before = logger.getLevel();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(lines);
+        try {
+            restart(NEW, 3);
+            assertServesAt(NEW.newest());
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(before);
+        }
+        assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains("held=3"));
     }
 
     @Test
