@@ -118,10 +118,6 @@ public final class TableRows {
         return position >= 0 && wanted[position] ? position : -1;
     }
 
-    public boolean reads(VersionColumn column) {
-        return (column == VersionColumn.CTID ? ctidPosition : xminPosition) >= 0;
-    }
-
     public boolean readsSystemColumns() {
         return ctidPosition >= 0 || xminPosition >= 0;
     }

@@ -100,7 +100,7 @@ public record ListedTable(
     }
 
     /// The oid in the stored descriptor of an index or constraint listed here.
-    public long storedOid(long oid) {
+    private long storedOid(long oid) {
         Origin origin = origins.get(oid);
         return origin == null ? oid : origin.stored();
     }

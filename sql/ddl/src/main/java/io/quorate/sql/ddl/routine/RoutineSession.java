@@ -19,6 +19,4 @@ public interface RoutineSession extends DdlSession {
 
     /// Has a routine's language check its body. The routine is in the schema already, so it may call itself.
     void validate(RoutineDescriptor routine);
-
-    int clusterVersion();
 }

@@ -493,8 +493,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
         routines.validate(RoutineHost.of(runner.child(parent, schema).calls()), schema, routine);
     }
 
-    @Override
-    public int clusterVersion() {
+    private int clusterVersion() {
         return services.env().clusterVersion();
     }
 

@@ -8,9 +8,7 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.SortItem;
 import io.quorate.sql.parse.ast.TableExpression;
-import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TypeName;
-import io.quorate.sql.parse.ast.With;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -205,74 +203,6 @@ public final class Statements {
     public static DataStatement delete(
             TableExpression.TableReference table, @Nullable Expression condition) {
         return new DataStatement.Delete(null, table, List.of(), condition, List.of(), NO_POSITION);
-    }
-
-    /// `INSERT INTO target (columns) OVERRIDING SYSTEM VALUE SELECT columns FROM source`.
-    public static DataStatement copyRows(
-            QualifiedName source, QualifiedName target, List<String> columns) {
-        return insertSelected(null, source, target, columns);
-    }
-
-    /// `CREATE [UNIQUE] INDEX [name] ON table (keys) [INCLUDE (include)] [WHERE predicate]`.
-    public static TableStatement.CreateIndex createIndex(
-            boolean unique,
-            @Nullable String name,
-            QualifiedName table,
-            List<TableStatement.IndexElement> keys,
-            List<TableStatement.IndexElement> include,
-            @Nullable Expression predicate) {
-        return new TableStatement.CreateIndex(
-                unique,
-                false,
-                false,
-                name == null ? null : new Name(name, NO_POSITION),
-                table,
-                false,
-                "btree",
-                keys,
-                include,
-                false,
-                List.of(),
-                null,
-                predicate,
-                NO_POSITION);
-    }
-
-    /// A column or expression of an index, in the default order.
-    public static TableStatement.IndexElement indexElement(Expression value) {
-        return indexElement(value, false, false);
-    }
-
-    public static TableStatement.IndexElement indexElement(
-            Expression value, boolean descending, boolean nullsFirst) {
-        SortItem.Nulls nulls = nullsFirst ? SortItem.Nulls.FIRST : SortItem.Nulls.LAST;
-        return new TableStatement.IndexElement(
-                value,
-                null,
-                null,
-                List.of(),
-                descending ? SortItem.Direction.DESCENDING : SortItem.Direction.DEFAULT,
-                nullsFirst == descending ? SortItem.Nulls.DEFAULT : nulls,
-                NO_POSITION);
-    }
-
-    private static DataStatement insertSelected(
-            @Nullable With with, QualifiedName source, QualifiedName target, List<String> columns) {
-        List<DataStatement.Target> targets =
-                columns.stream()
-                        .map(column ->
-                                new DataStatement.Target(new Name(column, NO_POSITION), List.of()))
-                        .toList();
-        return new DataStatement.Insert(
-                with,
-                target,
-                null,
-                targets,
-                DataStatement.Overriding.SYSTEM_VALUE,
-                selectColumns(columns, table(source, null)),
-                null,
-                List.of(),
-                NO_POSITION);
     }
 
     private static Query limitOne(Query.Body body) {
