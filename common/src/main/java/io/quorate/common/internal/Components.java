@@ -1,5 +1,6 @@
 package io.quorate.common.internal;
 
+import io.quorate.common.env.Cancellation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -60,7 +61,8 @@ public final class Components {
 
     /// Stops all components after a failed start. What they throw is added to `failure`, which the caller throws.
     public void abort(Throwable failure) {
-        runAfter(failure, takeInStopOrder());
+        // The start may have been cancelled, which must not cut the stop short.
+        Cancellation.ignore(() -> runAfter(failure, takeInStopOrder()));
     }
 
     private synchronized List<Runnable> takeInStopOrder() {

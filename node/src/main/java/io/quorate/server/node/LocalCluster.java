@@ -1,9 +1,13 @@
 package io.quorate.server.node;
 
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
 import io.quorate.common.env.MachineDisk;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.MachineEnv.Halt;
+import io.quorate.common.env.MachineTasks;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Tasks;
 import io.quorate.common.env.Tasks.Task;
 import io.quorate.common.env.Turns;
 import io.quorate.common.error.QuorateException;
@@ -20,8 +24,8 @@ import java.util.List;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Several nodes in this process, each with a directory of its own below one.
@@ -110,35 +114,55 @@ public final class LocalCluster implements AutoCloseable {
         ids.removeIf(storedMap(directory, count)::isRemoved);
         SharedHeap heap = SharedHeap.of(ids.size());
         Turns turns = Turns.withScheduler();
-        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-        CompletionService<QuorateNode> opening = new ExecutorCompletionService<>(threads);
+        Halt cutOff =
+                (node, reason, cause) -> {
+                    hub.leave(node);
+                    onHalt.halt(node, reason, cause);
+                };
+        List<Env> machines = new ArrayList<>();
         for (NodeId id : ids) {
-            Path data = directory.resolve(id.toString());
-            MachineEnv env =
+            machines.add(
                     MachineEnv.of(
-                            id,
-                            data,
-                            hub.join(id),
-                            turns,
-                            (node, reason, cause) -> {
-                                hub.leave(node);
-                                onHalt.halt(node, reason, cause);
-                            });
-            opening.submit(() ->
-                    new QuorateNode(env, clusterId, ids, faults, heap, connectionsMax, storage));
+                            id, directory.resolve(id.toString()), hub.join(id), turns, cutOff));
         }
-        threads.shutdown();
-        for (int opened = 0; opened < ids.size(); opened++) {
-            nodes.add(next(opening));
-        }
+        // No node counts these threads as its load. Their failures arrive as outcomes.
+        openAll(
+                new MachineTasks(turns, _ -> {}),
+                machines,
+                env -> new QuorateNode(env, clusterId, ids, faults, heap, connectionsMax, storage));
         nodes.sort(Comparator.comparing(QuorateNode::id));
     }
 
-    /// New nodes wait for each other, so they are opened all at once. The first failure counts: others
-    /// may be waiting for that node.
-    private static QuorateNode next(CompletionService<QuorateNode> opening) {
+    /// Opens all nodes at once, since new ones wait for each other. The first failure cancels the other starts, which may be
+    /// waiting for that node. It is thrown when all have ended, so every node that runs by then is listed for [#close].
+    private void openAll(Tasks tasks, List<Env> machines, Function<Env, QuorateNode> opener) {
+        Cancellation starts = new Cancellation();
+        List<Task> threads = new ArrayList<>();
+        List<Future<QuorateNode>> outcomes = new ArrayList<>();
+        // Platform threads, because cancellable work on a virtual one would take a CPU slot.
+        CompletionService<QuorateNode> opening =
+                new ExecutorCompletionService<>(
+                        start -> threads.add(tasks.startLoop("open-node", start)));
         try {
-            return opening.take().get();
+            for (Env env : machines) {
+                outcomes.add(opening.submit(() -> starts.call(env, () -> opener.apply(env))));
+            }
+            machines.forEach(_ -> awaitNext(opening));
+        } catch (RuntimeException | Error failure) {
+            starts.cancel("another node has failed to start");
+            machines.forEach(env -> hub.leave(env.node()));
+            throw failure;
+        } finally {
+            threads.forEach(Task::join);
+            outcomes.stream()
+                    .filter(outcome -> outcome.state() == Future.State.SUCCESS)
+                    .forEach(outcome -> nodes.add(outcome.resultNow()));
+        }
+    }
+
+    private static void awaitNext(CompletionService<QuorateNode> opening) {
+        try {
+            opening.take().get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof QuorateException refused) {
                 throw refused;

@@ -1,6 +1,7 @@
 package io.quorate.raftstore.founding;
 
 import io.quorate.common.broadcast.Broadcast;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.founding.Answer.Agreed;
@@ -73,6 +74,7 @@ public final class Founder {
                 saidNanos = now;
                 log.info("looking for the cluster node={} sees={}", env.node(), answers.keySet());
             }
+            Cancellation.check();
             env.tasks().sleepNanos(PAUSE_NANOS + env.random().nextInt((int) PAUSE_NANOS));
         }
     }

@@ -3,6 +3,7 @@ package io.quorate.tso.internal;
 import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
@@ -128,6 +129,7 @@ public final class VersionMigration {
                         TARGET,
                         missing);
             }
+            Cancellation.check();
             env.tasks().sleepNanos(RETRY_NANOS);
         }
     }
