@@ -33,6 +33,37 @@ final class RepeatedWorkTest {
     }
 
     @Test
+    void aSlowFollowerMissesRoundsWithoutDelayingThemAndAStopWaitsForIt() {
+        List<Long> quick = new ArrayList<>();
+        List<Long> slowEnds =
+                simulate(env -> {
+                    List<Long> ends = new ArrayList<>();
+                    long beganNanos = env.clock().nanos();
+                    Runnable slow =
+                            () -> {
+                                Cancellation.sleep(env, 5 * SECOND);
+                                ends.add(secondsOf(env.clock().nanos() - beganNanos));
+                            };
+                    Periodic loop =
+                            new Periodic(env, "rounds")
+                                    .followedBy("slow", slow)
+                                    .followedBy(
+                                            "quick",
+                                            () ->
+                                                    quick.add(
+                                                            secondsOf(
+                                                                    env.clock().nanos()
+                                                                            - beganNanos)))
+                                    .start(2 * SECOND, () -> {});
+                    Cancellation.sleep(env, 9 * SECOND);
+                    loop.stop();
+                    return List.copyOf(ends);
+                });
+        assertThat(quick).containsExactly(2L, 4L, 6L, 8L);
+        assertThat(slowEnds).containsExactly(7L, 13L);
+    }
+
+    @Test
     void pausesDoubleAndEndWithTheTimeout() {
         List<Long> ends =
                 simulate(env -> {

@@ -4,6 +4,8 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,7 @@ public final class Periodic {
     private final Set<Option> options;
     private final Cancellation cancellation = new Cancellation();
     private final Promise<Boolean> stopped = new Promise<>();
+    private final List<Follower> followers = new ArrayList<>();
     private volatile Tasks.@Nullable Task task;
 
     public enum Option {
@@ -34,6 +37,13 @@ public final class Periodic {
         this.options = Set.of(options);
     }
 
+    /// Adds work that starts after each round, and so needs no timer. It has its own virtual thread and may block: the loop goes on,
+    /// and does not start it again until it has ended. Call this before [#start].
+    public Periodic followedBy(String workName, Runnable work) {
+        followers.add(new Follower(workName, work));
+        return this;
+    }
+
     /// Starts the loop, and returns it. Once.
     public Periodic start(long pauseNanos, Runnable round) {
         return start(() -> pauseNanos, round);
@@ -49,7 +59,7 @@ public final class Periodic {
         return this;
     }
 
-    /// Ends the loop and waits for the current round. The loop need not have started.
+    /// Ends the loop and waits for the current round and the work that follows it. The loop need not have started.
     public void stop() {
         requestStop();
         Tasks.Task started = task;
@@ -77,10 +87,49 @@ public final class Periodic {
         Runnable body =
                 options.contains(Option.CANCELLABLE) ? () -> cancellation.run(env, round) : round;
         if (options.contains(Option.STARTS_AT_ONCE) && !isStopped()) {
-            env.tasks().attempt(name, body);
+            runRound(body);
         }
         while (stopped.await(env, pauseNanos.getAsLong()) == null) {
-            env.tasks().attempt(name, body);
+            runRound(body);
+        }
+        followers.forEach(Follower::join);
+    }
+
+    private void runRound(Runnable body) {
+        env.tasks().attempt(name, body);
+        if (!isStopped()) {
+            followers.forEach(Follower::startUnlessRunning);
+        }
+    }
+
+    /// Started and joined by the loop's thread.
+    private final class Follower {
+        private final String workName;
+        private final Runnable work;
+        private volatile boolean isRunning;
+        private Tasks.@Nullable Task last;
+
+        Follower(String workName, Runnable work) {
+            this.workName = workName;
+            this.work = work;
+        }
+
+        void startUnlessRunning() {
+            if (!isRunning) {
+                isRunning = true;
+                last = env.tasks().start(workName, this::run);
+            }
+        }
+
+        void join() {
+            if (last != null) {
+                last.join();
+            }
+        }
+
+        private void run() {
+            env.tasks().attempt(workName, work);
+            isRunning = false;
         }
     }
 }

@@ -76,6 +76,14 @@ public final class HealthMonitor implements HealthModel {
         return joined == null ? ClusterHealth.EMPTY : joined.probe();
     }
 
+    /// Has the clocks compared that the heartbeats have read.
+    public void compareClocks() {
+        Clocks listener = clocks;
+        if (listener != null) {
+            listener.compare();
+        }
+    }
+
     public boolean isDiskStalled() {
         return verdict.has(Fault.STALLED_DISK);
     }
@@ -172,9 +180,8 @@ public final class HealthMonitor implements HealthModel {
         }
         events.noteOwn(before, verdict, stallTimeout, this::view);
         Clocks listener = clocks;
-        if (listener != null) {
-            boolean isFed = joined != null;
-            Priority.SYSTEM.start(env.tasks(), "clocks", () -> listener.round(isFed));
+        if (listener != null && joined == null) {
+            Priority.SYSTEM.start(env.tasks(), "clocks", listener::poll);
         }
     }
 

@@ -29,9 +29,11 @@ public interface HealthModel {
                 long wallMillis,
                 @Nullable Long oracleOffsetMillis);
 
-        /// Called once a second.
-        ///
-        /// @param isFed whether heartbeats carry clocks, which takes a store that takes part in placement
-        void round(boolean isFed);
+        /// Compares the clocks that were read. Called with each round of heartbeats.
+        void compare();
+
+        /// Compares the clocks, and asks the other nodes for new readings. Called once a second while the store sends no
+        /// heartbeats, which is until it takes part in placement.
+        void poll();
     }
 }

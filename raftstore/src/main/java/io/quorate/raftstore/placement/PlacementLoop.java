@@ -48,6 +48,9 @@ import org.slf4j.LoggerFactory;
 
 /// A store's part in placement: it reports its groups and carries out operators. It also hands over leadership by
 /// itself: while its disk is full or it is worse off than others, and before it stops.
+///
+/// Each round sends the [Heartbeats], and then starts the work that reads what they have told: the comparison of clocks, the
+/// [ReplicaSurvey] and the scheduler. These may wait for other nodes without delaying a heartbeat.
 public final class PlacementLoop {
     private static final Logger log = LoggerFactory.getLogger(PlacementLoop.class);
     private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -67,7 +70,6 @@ public final class PlacementLoop {
     private static final int POLLS_PER_RESIGN_ATTEMPT = 25;
 
     private final Env env;
-    private final PlacementConfig config;
     private final Store store;
     private final RegionPlacement regions;
     private final Heartbeats heartbeats;
@@ -81,7 +83,7 @@ public final class PlacementLoop {
     private final Pins pins;
     private final LongAdder changes;
     private final LongAdder transfers;
-    private final List<Periodic> loops;
+    private final Periodic loop;
     private volatile Greeting.Stats stats = Greeting.Stats.EMPTY;
     private volatile boolean isStopping;
 
@@ -137,7 +139,6 @@ public final class PlacementLoop {
             RegionPlacement regions,
             Consumer<NodeId> drained) {
         this.env = env;
-        this.config = config;
         this.store = store;
         this.regions = regions;
         pins = new Pins(env, store::group);
@@ -166,16 +167,16 @@ public final class PlacementLoop {
                             return true;
                         });
         Coordinator coordinator = new Coordinator(env, config, policy, regions, drained);
-        loops =
-                List.of(
-                        repeat("placement", () -> look(directory.map())),
-                        repeat("replica-survey", survey::round),
-                        repeat("scheduler", () -> coordinate(coordinator, directory.map())));
+        loop =
+                new Periodic(env, "placement", Option.STARTS_AT_ONCE)
+                        .followedBy("clocks", monitor::compareClocks)
+                        .followedBy("replica-survey", survey::round)
+                        .followedBy("scheduler", () -> coordinate(coordinator, directory.map()))
+                        .start(config.lookMillis() * NANOS_PER_MILLI, () -> look(directory.map()));
     }
 
     public void stop() {
-        loops.forEach(Periodic::requestStop);
-        loops.forEach(Periodic::stop);
+        loop.stop();
     }
 
     /// The members of the cluster as this store sees them.
@@ -265,11 +266,6 @@ public final class PlacementLoop {
     public void resume() {
         isStopping = false;
         heartbeats.announce();
-    }
-
-    private Periodic repeat(String name, Runnable round) {
-        return new Periodic(env, name, Option.STARTS_AT_ONCE)
-                .start(config.lookMillis() * NANOS_PER_MILLI, round);
     }
 
     /// The oracle's leader coordinates; for a fixed list of nodes, which may have no oracle, the first live one does.

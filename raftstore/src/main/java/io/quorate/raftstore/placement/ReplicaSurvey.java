@@ -77,7 +77,7 @@ final class ReplicaSurvey {
     private volatile int roundsToWait;
     private volatile boolean wasCutOff;
 
-    // Owned by the thread that calls round().
+    // Used only by round(), whose calls do not overlap.
     private long rounds;
     private long lossesSeen;
     private boolean isRebuilding;

@@ -69,7 +69,7 @@ public final class PeerClocks implements HealthModel.Clocks {
                 .gauge(
                         "quorate_tso_clock_offset_millis",
                         () -> env.clock().wallMillis() - now().wallMillis());
-        round(false);
+        poll();
     }
 
     /// The cluster's wall time, as well as it is known.
@@ -118,12 +118,15 @@ public final class PeerClocks implements HealthModel.Clocks {
     }
 
     @Override
-    public void round(boolean isFed) {
+    public void compare() {
         updateMedian();
         logOffsets();
-        if (!isFed) {
-            probe();
-        }
+    }
+
+    @Override
+    public void poll() {
+        compare();
+        probe();
     }
 
     @Override
