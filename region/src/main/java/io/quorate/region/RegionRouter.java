@@ -518,11 +518,9 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
                             }
                             case RegionError error -> corrected(route, target, error);
                         };
-                case CallResult.NotSent<RegionReply>(String reason)
-                        when reason.equals(Network.OVERSIZED) && !mayHaveRun ->
+                case CallResult.NotSent<RegionReply> _ when result.isOversized() && !mayHaveRun ->
                         throw oversized();
-                case CallResult.NoAnswer<RegionReply>(String reason)
-                        when reason.equals(Network.OVERSIZED) && !bringsData ->
+                case CallResult.NoAnswer<RegionReply> _ when result.isOversized() && !bringsData ->
                         throw oversized();
                 case CallResult.NotSent<RegionReply> notSent -> {
                     why = target + " cannot be reached: " + notSent.why();

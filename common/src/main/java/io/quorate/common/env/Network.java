@@ -33,6 +33,16 @@ public interface Network {
 
         /// The request may have run, or may yet run: no answer in time, or the connection broke.
         record NoAnswer<R>(String why) implements CallResult<R> {}
+
+        /// Whether the request (if not sent) or the reply (if not answered) was too large. The released form of this
+        /// outcome is [Network#OVERSIZED], also between nodes, and only this method reads it.
+        default boolean isOversized() {
+            return switch (this) {
+                case Answered<R> _ -> false;
+                case NotSent<R>(String why) -> why.equals(OVERSIZED);
+                case NoAnswer<R>(String why) -> why.equals(OVERSIZED);
+            };
+        }
     }
 
     /// Answers the calls of a service on this node, each on a virtual thread. Only once per service.

@@ -210,9 +210,11 @@ final class TcpNetworkTest {
         asked.await();
 
         assertThat(caller.call(CALLED, blobs, 64, PATIENCE_NANOS))
-                .isEqualTo(new CallResult.NoAnswer<>(Network.OVERSIZED));
+                .isEqualTo(new CallResult.NoAnswer<>(Network.OVERSIZED))
+                .matches(CallResult::isOversized);
         assertThat(caller.call(CALLED, blobs, 64 << 20, PATIENCE_NANOS))
-                .isEqualTo(new CallResult.NotSent<>(Network.OVERSIZED));
+                .isEqualTo(new CallResult.NotSent<>(Network.OVERSIZED))
+                .matches(CallResult::isOversized);
         caller.send(CALLED, new Network.Topic<>("topic", zeros), 64 << 20);
         caller.send(CALLED, new Network.Topic<>("topic", zeros), 0);
         assertThat(

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// The handle of one statement in a transaction. It owns the statement's snapshot, its place among the transaction's writes, the locks
 /// that it has yet to take and its prefetched rows. A statement that runs again gets a new handle, and so does one inside a routine.
 ///
+/// A handle stays usable after the next statement has begun: cursors, suspended portals and open large objects go on reading through it.
+///
 /// These methods are for the code that starts a statement. Its operators need only [StatementAccess].
 public interface TxnStatement extends StatementAccess {
     /// Lets a READ COMMITTED statement that has begun take the last timestamp that this node has seen as its snapshot, which spares

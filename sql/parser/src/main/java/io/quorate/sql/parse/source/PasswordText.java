@@ -29,7 +29,8 @@ public final class PasswordText {
         return start < 0 ? sql : sql.substring(0, start) + " '********'";
     }
 
-    /// A syntax error, without the token that it quotes if that may be a password.
+    /// A syntax error, without the token that it quotes if that may be a password. The message itself is searched
+    /// for a quotation, because a mark on the error would reveal the password wherever the grammar forgot to set it.
     public static QuorateException redacted(QuorateException error, String sql) {
         int start = start(sql);
         if (start < 0
