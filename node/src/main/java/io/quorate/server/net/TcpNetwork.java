@@ -84,24 +84,8 @@ public final class TcpNetwork implements Network, AutoCloseable {
 
     /// Listens on `address`; `others` are the addresses of the other nodes. Connections of another
     /// cluster are refused. Throws [java.net.BindException] when the port is taken.
-    public TcpNetwork(
-            NodeId node,
-            long clusterId,
-            InetSocketAddress address,
-            Map<NodeId, InetSocketAddress> others) {
-        this(node, clusterId, address, others, PeerTls.NONE);
-    }
-
-    /// As the other; with TLS, only nodes that have the cluster's certificate are talked to.
-    public TcpNetwork(
-            NodeId node,
-            long clusterId,
-            InetSocketAddress address,
-            Map<NodeId, InetSocketAddress> others,
-            PeerTls tls) {
-        this(node, clusterId, address, others, tls, null);
-    }
-
+    /// With TLS, only nodes that have the cluster's certificate are talked to.
+    ///
     /// @param scheduler polls the connections; null for a thread of their own
     public TcpNetwork(
             NodeId node,

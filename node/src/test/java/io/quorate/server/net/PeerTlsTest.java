@@ -179,7 +179,7 @@ final class PeerTlsTest {
     }
 
     private TcpNetwork open(NodeId node, Map<NodeId, InetSocketAddress> others, PeerTls tls) {
-        TcpNetwork network = new TcpNetwork(node, CLUSTER, at(0), others, tls);
+        TcpNetwork network = new TcpNetwork(node, CLUSTER, at(0), others, tls, null);
         network.attach(
                 MachineEnv.of(
                         node,

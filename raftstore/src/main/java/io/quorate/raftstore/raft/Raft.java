@@ -306,10 +306,6 @@ public final class Raft {
         return replica.log.applied();
     }
 
-    public long firstIndex() {
-        return replica.log.firstIndex();
-    }
-
     /// The last index of the log, durable or not.
     public long lastIndex() {
         return replica.log.lastIndex();

@@ -420,6 +420,6 @@ class RaftTest {
         raft.snapshotDurable(9);
         assertThat(raft.appliedIndex()).isEqualTo(9);
         assertThat(raft.lastIndex()).isEqualTo(9);
-        assertThat(raft.firstIndex()).isEqualTo(10);
+        assertThat(raft.replica().log.firstIndex()).isEqualTo(10);
     }
 }

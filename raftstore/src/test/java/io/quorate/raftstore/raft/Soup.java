@@ -156,7 +156,7 @@ final class Soup {
                                     raft.role(),
                                     raft.term(),
                                     raft.leader(),
-                                    raft.firstIndex(),
+                                    raft.replica().log.firstIndex(),
                                     raft.lastIndex(),
                                     raft.commitIndex(),
                                     raft.appliedIndex(),

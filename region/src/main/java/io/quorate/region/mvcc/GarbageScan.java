@@ -63,11 +63,7 @@ public final class GarbageScan {
 
     /// Looks at about `recordsMax` records. A page may end among the versions of a key; write its
     /// deletes before asking for the next one, or it will find them again.
-    public static Page page(
-            EngineSnapshot snapshot, KeyRange range, Timestamp safePoint, int recordsMax) {
-        return page(snapshot, range, safePoint, recordsMax, null);
-    }
-
+    ///
     /// @param unjudged of the page before. It spares the walk over the tombstones that earlier pages left in a hot key
     public static Page page(
             EngineSnapshot snapshot,

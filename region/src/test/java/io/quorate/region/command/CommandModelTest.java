@@ -262,7 +262,8 @@ class CommandModelTest {
                                     snapshot,
                                     new KeyRange(from, null),
                                     retention.collected(),
-                                    1 + random.nextInt(9));
+                                    1 + random.nextInt(9),
+                                    null);
                     engine.write(page.garbage());
                     deleted += page.garbage().writes().size();
                     from = page.resumeAt();

@@ -153,7 +153,7 @@ final class ScriptWorld {
             try (EngineSnapshot snapshot = engine.snapshot()) {
                 GarbageScan.Page page =
                         GarbageScan.page(
-                                snapshot, new KeyRange(from, null), retention.collected(), 1);
+                                snapshot, new KeyRange(from, null), retention.collected(), 1, null);
                 engine.write(page.garbage());
                 deleted += page.garbage().writes().size();
                 from = page.resumeAt();

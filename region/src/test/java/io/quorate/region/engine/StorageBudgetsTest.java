@@ -207,7 +207,8 @@ class StorageBudgetsTest {
                                                                 snapshot,
                                                                 KeyRange.ALL,
                                                                 table.now(),
-                                                                1 << 20)
+                                                                1 << 20,
+                                                                null)
                                                         .garbage()
                                                         .writes())
                                         .filteredOn(write -> write.family() == Family.WRITE)

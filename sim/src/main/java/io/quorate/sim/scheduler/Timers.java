@@ -24,10 +24,6 @@ public final class Timers {
             this.action = action;
         }
 
-        long atNanos() {
-            return atNanos;
-        }
-
         /// It will not happen; does nothing if it did.
         public void cancel() {
             if (action != null) {

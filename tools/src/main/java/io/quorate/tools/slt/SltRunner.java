@@ -35,10 +35,7 @@ public final class SltRunner {
     private final @Nullable Long splitSeed;
 
     /// Owns nothing: the connection stays open.
-    public SltRunner(Connection connection, int failuresKept) {
-        this(connection, failuresKept, null);
-    }
-
+    ///
     /// @param splitSeed if set, all tables of the current schema are split at random and checked
     public SltRunner(Connection connection, int failuresKept, @Nullable Long splitSeed) {
         this.splitSeed = splitSeed;

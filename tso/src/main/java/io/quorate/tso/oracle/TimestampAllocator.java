@@ -97,10 +97,7 @@ public final class TimestampAllocator {
     }
 
     /// Tries to hand out `count` consecutive even values.
-    public Allocation allocate(int count, ClockReading now) {
-        return allocate(count, now, 0);
-    }
-
+    ///
     /// @param slackMillis how much longer than usual it takes to raise the limit
     public Allocation allocate(int count, ClockReading now, long slackMillis) {
         Check.that(count > 0 && count <= LOGICAL_END / 2, "a batch fits in a millisecond");

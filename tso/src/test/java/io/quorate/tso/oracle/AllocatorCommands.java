@@ -28,7 +28,7 @@ final class AllocatorCommands {
             case "follow" -> allocator.follow(number(words, 1));
             case "limit" -> allocator.limitRaised(number(words, 1), number(words, 2));
             case "get" -> {
-                return describe(allocator.allocate((int) number(words, 1), now()));
+                return describe(allocator.allocate((int) number(words, 1), now(), 0));
             }
             case "run" -> {
                 return run(number(words, 1), number(words, 2));
@@ -42,10 +42,10 @@ final class AllocatorCommands {
         String last = "";
         for (long passed = 0; passed < millis; passed += step) {
             pass(step);
-            Allocation allocation = allocator.allocate(1, now());
+            Allocation allocation = allocator.allocate(1, now(), 0);
             if (allocation instanceof Allocation.NeedsLimit(long term, long wanted)) {
                 allocator.limitRaised(term, wanted);
-                allocation = allocator.allocate(1, now());
+                allocation = allocator.allocate(1, now(), 0);
             }
             if (allocation instanceof Allocation.Granted(long term, Timestamp first, long wanted)) {
                 if (wanted > 0) {

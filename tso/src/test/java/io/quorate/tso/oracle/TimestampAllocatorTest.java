@@ -55,7 +55,7 @@ class TimestampAllocatorTest {
                 }
                 int count = 1 + random.nextInt(100_000);
                 ClockReading now = reading(realMillis, start, wallOffset);
-                Allocation allocation = allocator.allocate(count, now);
+                Allocation allocation = allocator.allocate(count, now, 0);
                 if (allocation instanceof Allocation.NeedsLimit needs) {
                     replicatedLimit = Math.max(replicatedLimit, needs.wantedLimitMillis());
                     if (random.nextInt(4) > 0) {
@@ -83,7 +83,8 @@ class TimestampAllocatorTest {
         for (int i = 0; i < 20_000; i++) {
             int count = i % 2_000 == 0 ? 100_000 : 1 + random.nextInt(100);
             Timestamp first =
-                    ((Allocation.Granted) allocator.allocate(count, reading(start + i, start, 0)))
+                    ((Allocation.Granted)
+                                    allocator.allocate(count, reading(start + i, start, 0), 0))
                             .first();
             assertThat(first.millis()).isEqualTo(start + i);
             assertThat(first.ordinal()).isGreaterThan(last);

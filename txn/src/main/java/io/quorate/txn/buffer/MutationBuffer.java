@@ -58,11 +58,7 @@ public final class MutationBuffer {
     /// Told of every key and range whose writes matter to a caller.
     private @Nullable Consumer<KeyRange> lookups;
 
-    /// One that keeps everything in memory.
-    public MutationBuffer(WriteMemory memory) {
-        this(memory, null);
-    }
-
+    /// @param files null to keep everything in memory
     public MutationBuffer(WriteMemory memory, @Nullable Supplier<SpillFile> files) {
         this.log = new WriteLog(files);
         this.order = new KeyOrder(log);

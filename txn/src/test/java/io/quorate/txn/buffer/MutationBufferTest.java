@@ -40,7 +40,7 @@ class MutationBufferTest {
 
     @Test
     void refusesWhatIsTooLargeForARegion() {
-        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1L << 30));
+        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1L << 30), null);
         ByteSlice key = ByteSlice.utf8("k");
         ByteSlice large = ByteSlice.wrap(new byte[16 << 20]);
         assertThatThrownBy(() -> buffer.put(key, large, null, Timestamp.ZERO))
@@ -63,7 +63,7 @@ class MutationBufferTest {
         // The first run loads classes.
         for (int run = 0; run < 2; run++) {
             long before = threads.getCurrentThreadAllocatedBytes();
-            MutationBuffer buffer = new MutationBuffer(memory);
+            MutationBuffer buffer = new MutationBuffer(memory, null);
             for (int key = 0; key < 10; key++) {
                 buffer.put(ByteSlice.of(key), value, null, Timestamp.ZERO);
             }
@@ -77,7 +77,7 @@ class MutationBufferTest {
     @MethodSource("seeds")
     void takesBackExactlyWhatWasWrittenSinceTheMark(long seed) {
         Random random = new Random(seed);
-        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1 << 20));
+        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1 << 20), null);
         Map<String, Optional<String>> model = new TreeMap<>();
         Deque<Saved> saved = new ArrayDeque<>();
         for (int step = 0; step < 5_000; step++) {
@@ -109,7 +109,7 @@ class MutationBufferTest {
 
     @Test
     void errorsOfInsertedKeysComeAndGoWithThem() {
-        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1L << 30));
+        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1L << 30), null);
         DuplicateError one = (key, value) -> error("one " + key.toUtf8() + value.toUtf8());
         DuplicateError other = (key, value) -> error("other " + key.toUtf8() + value.toUtf8());
         buffer.put(ByteSlice.utf8("a"), ByteSlice.utf8("1"), one, Timestamp.ZERO);
@@ -140,7 +140,7 @@ class MutationBufferTest {
     @MethodSource("seeds")
     void findsEachOfManyWrites(long seed) {
         Random random = new Random(seed);
-        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1L << 30));
+        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1L << 30), null);
         Map<String, Optional<String>> model = new TreeMap<>();
         for (int round = 0; round < 20; round++) {
             int mark = buffer.mark();
@@ -176,9 +176,9 @@ class MutationBufferTest {
     @Test
     void whatTransactionsWriteIsBoundedTogether() {
         WriteMemory memory = new WriteMemory(1 << 20);
-        MutationBuffer small = new MutationBuffer(memory);
+        MutationBuffer small = new MutationBuffer(memory, null);
         small.put(ByteSlice.utf8("k"), ByteSlice.utf8("v"), null, Timestamp.ZERO);
-        MutationBuffer large = new MutationBuffer(memory);
+        MutationBuffer large = new MutationBuffer(memory, null);
         assertThat(refusalOf(large)).isEqualTo(ErrorCode.OUT_OF_MEMORY);
         small.release();
         assertThat(refusalOf(large)).isEqualTo(ErrorCode.PROGRAM_LIMIT_EXCEEDED);
@@ -215,7 +215,7 @@ class MutationBufferTest {
 
     @Test
     void scansIgnoreWritesThatReplaceRolledBackOnes() {
-        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1L << 30));
+        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1L << 30), null);
         List<OwnRow> kept = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             kept.add(new OwnRow(ByteSlice.of(1, i), ByteSlice.of(i)));

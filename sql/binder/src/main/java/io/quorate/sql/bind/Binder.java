@@ -72,30 +72,13 @@ public final class Binder {
         return functions;
     }
 
-    /// Binds a query, INSERT, UPDATE or DELETE; every other statement is somebody else's and refused
-    /// with 0A000 here.
-    ///
-    /// @param declaredTypes of the parameters, null where the statement decides; may be shorter
-    public BoundStatement bind(
-            Statement statement, BindContext context, List<@Nullable SqlType> declaredTypes) {
-        return bind(statement, context, declaredTypes, OpenLiterals.none());
-    }
-
-    /// As the other, with some literals left open.
-    ///
-    /// @param literals those to leave open; a statement with such has no parameters of its own
-    public BoundStatement bind(
-            Statement statement,
-            BindContext context,
-            List<@Nullable SqlType> declaredTypes,
-            OpenLiterals literals) {
-        return bindWithPrivileges(statement, context, declaredTypes, literals).statement();
-    }
-
     /// A statement, and what a role needs to run it.
     public record Bound(BoundStatement statement, RequiredPrivileges privileges) {}
 
-    /// As [#bind], for a statement that a client wrote.
+    /// Binds a query, INSERT, UPDATE or DELETE that a client wrote. Any other statement is refused with 0A000.
+    ///
+    /// @param declaredTypes of the parameters, null where the statement decides; may be shorter
+    /// @param literals those to leave open; a statement with such has no parameters of its own
     public Bound bindWithPrivileges(
             Statement statement,
             BindContext context,

@@ -210,12 +210,6 @@ public final class Catalog {
         return table != null && table.writesBlocked() ? 1 : 0;
     }
 
-    /// With another descriptor for a table that it has.
-    public Catalog with(TableDescriptor table) {
-        long database = databaseOfTable(table.oid(), SHARED);
-        return with(database, objects(database).with(table));
-    }
-
     public Catalog with(DatabaseDescriptor database) {
         return new Catalog(
                 version,

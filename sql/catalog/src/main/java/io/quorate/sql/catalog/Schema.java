@@ -78,16 +78,6 @@ public final class Schema {
     /// A foreign key and the table that has it.
     public record Reference(TableDescriptor table, ForeignKeyDescriptor key) {}
 
-    /// The first database of a cluster that has nothing but these objects.
-    public Schema(long version, SchemaObjects objects, SystemViews systemViews) {
-        this(
-                Catalog.initial(systemViews)
-                        .withVersion(version)
-                        .with(DatabaseDescriptor.FIRST_OID, objects),
-                DatabaseDescriptor.FIRST_OID,
-                SchemaObjects.NONE);
-    }
-
     Schema(Catalog catalog, long databaseOid, SchemaObjects temporary) {
         this(
                 catalog,

@@ -7,7 +7,6 @@ import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -48,18 +47,6 @@ public record SchemaObjects(
 
     public SchemaObjects {
         byKind = List.copyOf(byKind);
-    }
-
-    public static SchemaObjects of(
-            Collection<TableDescriptor> tables, Collection<SequenceDescriptor> sequences) {
-        SchemaObjects objects = NONE;
-        for (TableDescriptor table : tables) {
-            objects = objects.with(table);
-        }
-        for (SequenceDescriptor sequence : sequences) {
-            objects = objects.with(sequence);
-        }
-        return objects;
     }
 
     public PersistentTreeMap<Long, CatalogObject> of(CatalogKind kind) {

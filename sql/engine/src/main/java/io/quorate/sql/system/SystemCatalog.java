@@ -63,10 +63,6 @@ public final class SystemCatalog {
     private final Binder binder;
     private final ObjectIndex.Keeper objects = new ObjectIndex.Keeper();
 
-    public SystemCatalog(Metrics metrics, Functions functions) {
-        this(metrics, functions, Long.MAX_VALUE, List.of(), _ -> {});
-    }
-
     /// @param cacheBytesMax the limit of the [ViewCache]
     /// @param more views that read the running node, and bring their own columns
     /// @param stored registers the contents that are read from the cluster

@@ -152,7 +152,8 @@ final class ExtensionClassesTest {
     })
     void invalidBinaryHstoresAreRefused(String hex, String sqlState) {
         ByteSlice bytes = ByteSlice.wrap(HexFormat.of().parseHex(hex.replace(" ", "")));
-        assertThatThrownBy(() -> TypeBinary.decode(ExtensionTypes.HSTORE, bytes))
+        assertThatThrownBy(() ->
+                        TypeBinary.decode(ExtensionTypes.HSTORE, bytes, SessionFormat.DEFAULT))
                 .isInstanceOfSatisfying(
                         QuorateException.class,
                         error -> assertThat(error.sqlState()).isEqualTo(sqlState));

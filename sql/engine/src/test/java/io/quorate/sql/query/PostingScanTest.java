@@ -3,6 +3,7 @@ package io.quorate.sql.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.metrics.Metrics;
 import io.quorate.sim.SimDisk;
 import io.quorate.sim.SimRandom;
@@ -33,7 +34,8 @@ final class PostingScanTest {
 
     private final SimRandom random = new SimRandom(seed());
     private final WithoutLocks transaction = new WithoutLocks(new MemoryTransaction());
-    private final NodeMemory memory = new NodeMemory(64 << 20, 64 << 20);
+    private final NodeMemory memory =
+            new NodeMemory(64 << 20, 64 << 20, HeapBudget.ofThisProcess());
     private final TemporaryFiles files = new TemporaryFiles(new SimDisk(random), new Metrics());
 
     /// The terms of each row, by its reference.

@@ -1,5 +1,6 @@
 package io.quorate.sql.query;
 
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.metrics.Metrics;
@@ -8,8 +9,8 @@ import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
@@ -20,6 +21,7 @@ import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.runtime.OnDemandLocks;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.exec.spill.Workspace;
@@ -34,6 +36,7 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.PlanPrinter;
 import io.quorate.sql.script.MemoryDisk;
+import io.quorate.sql.system.TestSchemas;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.encoding.TypeText;
@@ -74,15 +77,17 @@ final class TestDatabase {
     }
 
     private Schema schema() {
-        return new Schema(1, SchemaObjects.of(tables, List.of()), NO_VIEWS);
+        return TestSchemas.of(1, tables, List.of(), NO_VIEWS);
     }
 
     BoundStatement bind(String sql) {
         return new Binder(FUNCTIONS)
-                .bind(
+                .bindWithPrivileges(
                         Parser.parseStatement(sql),
                         new BindContext(schema(), List.of("public"), SessionFormat.DEFAULT),
-                        List.of());
+                        List.of(),
+                        OpenLiterals.none())
+                .statement();
     }
 
     /// As the query of a view, whose text no client sent.
@@ -173,7 +178,14 @@ final class TestDatabase {
                         _ -> {}),
                 () -> hiddenRows++,
                 new Workspace(NodeMemory.ofHeap(1), files, 64 << 20),
-                null);
+                null,
+                null,
+                null,
+                null,
+                OnDemandLocks.NONE,
+                null,
+                new UsageTally(),
+                VersionRange.SUPPORTED.oldest());
     }
 
     /// A session in which time stands still.

@@ -10,6 +10,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.metrics.Metrics;
 import io.quorate.raftstore.founding.ClusterEnv;
 import io.quorate.region.api.KeyRange;
@@ -63,7 +64,9 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
     ///
     /// @param rowBytes what each may hold in rows
     public static LoneNode fromDisk(long rowBytes) {
-        return new LoneNode(new NodeMemory(2 * rowBytes, 1L << 30), new MemoryDisk());
+        return new LoneNode(
+                new NodeMemory(2 * rowBytes, 1L << 30, HeapBudget.ofThisProcess()),
+                new MemoryDisk());
     }
 
     public QuorateSql engine() {

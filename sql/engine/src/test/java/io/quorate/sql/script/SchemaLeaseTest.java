@@ -10,6 +10,7 @@ import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.ddl.lease.SchemaPin;
@@ -49,7 +50,10 @@ final class SchemaLeaseTest {
         Catalog old = node.follower().follow();
         TableDescriptor table = old.tables().iterator().next();
         long next = old.version() + 1;
-        Catalog refusing = old.with(table.withBlockedIn(next)).withVersion(next);
+        long database = DatabaseDescriptor.FIRST_OID;
+        Catalog refusing =
+                old.with(database, old.objects(database).with(table.withBlockedIn(next)))
+                        .withVersion(next);
         SchemaLeases leases =
                 new SchemaLeases(
                         MachineEnv.of(

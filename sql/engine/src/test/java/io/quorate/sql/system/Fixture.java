@@ -2,7 +2,6 @@ package io.quorate.sql.system;
 
 import io.quorate.common.metrics.Metrics;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TableDraft;
@@ -27,18 +26,18 @@ final class Fixture {
     private Fixture() {}
 
     static SystemCatalog catalog() {
-        return new SystemCatalog(new Metrics(), Functions.builtin());
+        return new SystemCatalog(
+                new Metrics(), Functions.builtin(), Long.MAX_VALUE, List.of(), _ -> {});
     }
 
     static Schema schema(SystemCatalog catalog) {
-        return new Schema(
+        return TestSchemas.of(
                 7,
-                SchemaObjects.of(
-                        List.of(customers(), orders(), notes()),
-                        List.of(
-                                sequence(16_388, "customers_id_seq", SqlType.INT8, CUSTOMERS, 1, 1),
-                                sequence(16_393, "orders_id_seq", SqlType.INT4, ORDERS, 1, 1),
-                                sequence(16_395, "Tickets", SqlType.INT8, 0, 0, 5))),
+                List.of(customers(), orders(), notes()),
+                List.of(
+                        sequence(16_388, "customers_id_seq", SqlType.INT8, CUSTOMERS, 1, 1),
+                        sequence(16_393, "orders_id_seq", SqlType.INT4, ORDERS, 1, 1),
+                        sequence(16_395, "Tickets", SqlType.INT8, 0, 0, 5)),
                 catalog.views());
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.check.Check;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
@@ -85,7 +84,7 @@ class SystemCatalogTest {
 
     @Test
     void rowsFollowTheSchemaThatIsAskedFor() {
-        Schema empty = new Schema(1, SchemaObjects.NONE, catalog.views());
+        Schema empty = TestSchemas.of(1, List.of(), List.of(), catalog.views());
         SystemView sequences = view("pg_catalog.pg_sequence");
         assertThat(rows(sequences, schema)).hasSize(3);
         assertThat(rows(sequences, empty)).isEmpty();

@@ -51,10 +51,16 @@ final class TestContext implements CallContext, CatalogLookup {
     void useStyle(String style) {
         String[] words = style.toUpperCase(Locale.ROOT).split(" ");
         format =
-                format.withDates(
-                                SessionFormat.DateStyle.valueOf(words[0]),
-                                SessionFormat.DateOrder.valueOf(words[1]))
-                        .withIntervals(SessionFormat.IntervalStyle.valueOf(words[2]));
+                new SessionFormat(
+                        format.zone(),
+                        SessionFormat.DateStyle.valueOf(words[0]),
+                        SessionFormat.DateOrder.valueOf(words[1]),
+                        SessionFormat.IntervalStyle.valueOf(words[2]),
+                        format.extraFloatDigits(),
+                        format.byteaHex(),
+                        format.transactionMicros(),
+                        format.names(),
+                        format.positions());
     }
 
     @Override

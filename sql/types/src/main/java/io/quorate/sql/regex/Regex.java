@@ -27,10 +27,6 @@ public final class Regex {
     /// 2201B for an invalid or too complex pattern, 22023 for an unknown flag.
     ///
     /// @param flags the letters of the embedded options; `g` is allowed and left to the caller
-    public static Regex compile(String pattern, String flags) {
-        return compile(pattern, flags, CharClasses.DEFAULT);
-    }
-
     public static Regex compile(String pattern, String flags, CharClasses classes) {
         return new Regex(pattern, flags, classes, false).checked();
     }

@@ -95,19 +95,6 @@ public record SessionFormat(
                 positions);
     }
 
-    public SessionFormat withIntervals(IntervalStyle style) {
-        return new SessionFormat(
-                zone,
-                dateStyle,
-                dateOrder,
-                style,
-                extraFloatDigits,
-                byteaHex,
-                transactionMicros,
-                names,
-                positions);
-    }
-
     public SessionFormat withTransactionMicros(long micros) {
         return new SessionFormat(
                 zone,

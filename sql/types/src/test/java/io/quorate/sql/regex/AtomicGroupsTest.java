@@ -19,7 +19,7 @@ final class AtomicGroupsTest {
     void takeWhatABacktrackingMatcherTriesFirst() {
         for (int i = 0; i < 1_000; i++) {
             String pattern = "^(?>" + part(2) + part(1) + count() + ")";
-            Regex regex = Regex.compile(pattern, "");
+            Regex regex = Regex.compile(pattern, "", CharClasses.DEFAULT);
             Pattern reference = Pattern.compile(pattern);
             for (int j = 0; j < 10; j++) {
                 String text = Integer.toBinaryString(random.nextInt(2, 256)).substring(1);
@@ -38,7 +38,7 @@ final class AtomicGroupsTest {
         for (String pattern :
                 List.of(nested, "(?>(?:a*)*)", "(a)(?>\\1)", "(a){2,3}+", "(?>(?:ab){5000})")) {
             for (String text : List.of("b", "aa", "ab".repeat(5_000))) {
-                assertThat(Regex.compile(pattern, "").isIn(text))
+                assertThat(Regex.compile(pattern, "", CharClasses.DEFAULT).isIn(text))
                         .as(pattern)
                         .isEqualTo(Pattern.compile(pattern).matcher(text).find());
             }
@@ -47,7 +47,9 @@ final class AtomicGroupsTest {
 
     @Test
     void theLargestGroupsFitTheStack() {
-        assertThat(Regex.compile("^(?>a{1000})(?>b{0,500})$", "").isIn("a".repeat(1_000) + "bb"))
+        assertThat(
+                        Regex.compile("^(?>a{1000})(?>b{0,500})$", "", CharClasses.DEFAULT)
+                                .isIn("a".repeat(1_000) + "bb"))
                 .isTrue();
     }
 

@@ -40,7 +40,7 @@ final class BacktrackerTest {
                 text += oneOf("a", "a", "b", "b", "A", "é");
             }
             Matcher expected = Pattern.compile(pattern).matcher(text);
-            Matches actual = Regex.compile(pattern, "").in(text);
+            Matches actual = Regex.compile(pattern, "", CharClasses.DEFAULT).in(text);
             String input = pattern + " on " + text;
             while (expected.find()) {
                 assertThat(actual.find()).as(input).isTrue();
@@ -58,7 +58,10 @@ final class BacktrackerTest {
 
     @Test
     void roundsUseNoStack() {
-        assertThat(Regex.compile("^(?:(.)(?!\\1))*$", "").isIn("a😀".repeat(20_000))).isTrue();
+        assertThat(
+                        Regex.compile("^(?:(.)(?!\\1))*$", "", CharClasses.DEFAULT)
+                                .isIn("a😀".repeat(20_000)))
+                .isTrue();
     }
 
     private String part(int depth) {

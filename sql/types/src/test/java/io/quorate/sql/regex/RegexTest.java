@@ -18,19 +18,19 @@ class RegexTest {
 
     @Test
     void failedStartsDoNotRereadTheText() {
-        Matches matches = Regex.compile("a*b", "").in(RUN + " ab");
+        Matches matches = Regex.compile("a*b", "", CharClasses.DEFAULT).in(RUN + " ab");
         assertThat(matches.find()).isTrue();
         assertThat(matches.start(0)).isEqualTo(LENGTH + 1);
     }
 
     @Test
     void lookaroundsDoNotRereadTheText() {
-        assertThat(Regex.compile("(?=a*b)|(?<=ba*)", "").isIn(RUN)).isFalse();
+        assertThat(Regex.compile("(?=a*b)|(?<=ba*)", "", CharClasses.DEFAULT).isIn(RUN)).isFalse();
     }
 
     @Test
     void successiveMatchesDoNotRereadTheText() {
-        Matches matches = Regex.compile("a{32}|(aaa)*b", "").in(RUN.repeat(2));
+        Matches matches = Regex.compile("a{32}|(aaa)*b", "", CharClasses.DEFAULT).in(RUN.repeat(2));
         int count = 0;
         while (matches.find()) {
             count++;
@@ -40,7 +40,7 @@ class RegexTest {
 
     @Test
     void roundsOfAGroupDoNotRereadTheText() {
-        Matches matches = Regex.compile("(a{32}|a*b)*", "").in(RUN.repeat(2));
+        Matches matches = Regex.compile("(a{32}|a*b)*", "", CharClasses.DEFAULT).in(RUN.repeat(2));
         assertThat(matches.find()).isTrue();
         assertThat(matches.start(1)).isEqualTo(2 * LENGTH - 32);
     }
@@ -55,7 +55,7 @@ class RegexTest {
                         "b+|(..)*c|😀(...)*$",
                         "a.*?(?:c|bbb)|b.*c",
                         "(?:a.*?bbb|.*c){1,1}?")) {
-            Regex regex = Regex.compile(pattern, "");
+            Regex regex = Regex.compile(pattern, "", CharClasses.DEFAULT);
             Matches all = regex.in(text);
             int from = 0;
             for (Matches one = regex.in(text); one.find(); one = regex.in(text, from)) {
@@ -71,7 +71,7 @@ class RegexTest {
     /// The automaton has 2²¹ states, so its cache is evicted again and again under the threads.
     @Test
     void threadsShareACacheThatOverflows() {
-        Regex regex = Regex.compile("^[ab]*a[ab]{20}$", "");
+        Regex regex = Regex.compile("^[ab]*a[ab]{20}$", "", CharClasses.DEFAULT);
         String text = randomText(20_000, "ab");
         IntStream.range(0, 8)
                 .parallel()
@@ -85,14 +85,15 @@ class RegexTest {
     void aPatternMayTellApartMoreCharactersThanATableHolds() {
         StringBuilder text = new StringBuilder();
         IntStream.range(0x4e00, 0x5200).forEach(text::appendCodePoint);
-        Regex regex = Regex.compile(text.toString(), "");
+        Regex regex = Regex.compile(text.toString(), "", CharClasses.DEFAULT);
         assertThat(regex.isIn("x" + text)).isTrue();
         assertThat(regex.isIn(text.replace(900, 901, "\u5100").toString())).isFalse();
     }
 
     @Test
     void aWideRangeIgnoresCaseWithoutVisitingEachMember() {
-        Regex regex = Regex.compile("[\\u0430-\\U0010ffff]".repeat(1_000), "i");
+        Regex regex =
+                Regex.compile("[\\u0430-\\U0010ffff]".repeat(1_000), "i", CharClasses.DEFAULT);
         assertThat(regex.isIn("Я".repeat(1_000))).isTrue();
         assertThat(regex.isIn("1".repeat(1_000))).isFalse();
     }

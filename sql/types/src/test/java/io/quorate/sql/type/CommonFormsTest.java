@@ -57,7 +57,7 @@ class CommonFormsTest {
                     .isEqualTo(decimal.unscaledValue().toByteArray());
             out.clear();
             TypeBinary.encode(SqlType.NUMERIC, Numeric.of(decimal), out);
-            assertThat(TypeBinary.decode(SqlType.NUMERIC, out.toSlice()))
+            assertThat(TypeBinary.decode(SqlType.NUMERIC, out.toSlice(), SessionFormat.DEFAULT))
                     .hasToString(decimal.toPlainString());
         }
     }

@@ -52,6 +52,8 @@ class SearchFormsTest {
 
     private static Object decode(SqlType type, String hex) {
         return TypeBinary.decode(
-                type, ByteSlice.wrap(HexFormat.of().parseHex(hex.replace(" ", ""))));
+                type,
+                ByteSlice.wrap(HexFormat.of().parseHex(hex.replace(" ", ""))),
+                SessionFormat.DEFAULT);
     }
 }

@@ -168,7 +168,7 @@ class StoredFormsTest {
         for (Object value : values(type)) {
             ByteWriter writer = new ByteWriter();
             TypeBinary.encode(type, value, writer);
-            Object back = TypeBinary.decode(type, writer.toSlice());
+            Object back = TypeBinary.decode(type, writer.toSlice(), SessionFormat.DEFAULT);
             assertThat(text(type, back)).isEqualTo(text(type, value));
             Object read = TypeText.decode(type, text(type, value), SessionFormat.DEFAULT);
             assertThat(text(type, read)).isEqualTo(text(type, value));

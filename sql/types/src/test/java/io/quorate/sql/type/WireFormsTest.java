@@ -40,7 +40,9 @@ class WireFormsTest {
         TypeBinary.encode(type, value, sent);
         assertThat(HexFormat.of().formatHex(sent.toByteArray())).isEqualTo(hex);
 
-        Object received = TypeBinary.decode(type, ByteSlice.wrap(HexFormat.of().parseHex(hex)));
+        Object received =
+                TypeBinary.decode(
+                        type, ByteSlice.wrap(HexFormat.of().parseHex(hex)), SessionFormat.DEFAULT);
         assertThat(TypeText.encode(type, received, SessionFormat.DEFAULT)).isEqualTo(text);
     }
 

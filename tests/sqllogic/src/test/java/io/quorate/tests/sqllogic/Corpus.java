@@ -78,7 +78,7 @@ final class Corpus {
     static SltReport runResource(Connection connection, String resource)
             throws IOException, SQLException {
         try (Reader source = open(resource)) {
-            return new SltRunner(connection, FAILURES_KEPT).run(resource, source);
+            return new SltRunner(connection, FAILURES_KEPT, null).run(resource, source);
         }
     }
 

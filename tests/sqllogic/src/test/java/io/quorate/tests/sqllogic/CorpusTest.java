@@ -94,7 +94,7 @@ class CorpusTest {
     void theBeginningOfASamplePasses(String file) throws IOException, SQLException {
         try (Connection connection = connect()) {
             SltReport report =
-                    Corpus.runBeginning(new SltRunner(connection, Integer.MAX_VALUE), file);
+                    Corpus.runBeginning(new SltRunner(connection, Integer.MAX_VALUE, null), file);
             System.out.printf(
                     "%s: %d passed, %d failed, %d skipped%n",
                     file, report.passed(), report.failed(), report.skipped());

@@ -64,10 +64,6 @@ public final class PlanSpace {
         return other == schema ? this : new PlanSpace(other, this);
     }
 
-    public Schema schema() {
-        return schema;
-    }
-
     public boolean isFor(Schema wantedSchema, List<String> wantedPath) {
         // The path of a session stays the same object while nothing changes.
         return !isRetired.get()

@@ -103,7 +103,11 @@ class SearchValuesTest {
                         "SELECT encode(%ssend(x), 'hex'), x FROM (SELECT %s) t (x)"
                                 .formatted(type.name(), literal));
         String[] sent = ((Answer.Rows) answer).rows().getFirst().split("\\|", 2);
-        Object value = TypeBinary.decode(type, ByteSlice.wrap(HexFormat.of().parseHex(sent[0])));
+        Object value =
+                TypeBinary.decode(
+                        type,
+                        ByteSlice.wrap(HexFormat.of().parseHex(sent[0])),
+                        SessionFormat.DEFAULT);
         assertThat(TypeText.encode(type, value, SessionFormat.DEFAULT)).isEqualTo(sent[1]);
         ByteWriter out = new ByteWriter();
         TypeBinary.encode(type, value, out);

@@ -3,6 +3,7 @@ package io.quorate.sql.script.limits;
 import static io.quorate.sql.script.Statements.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.memory.HeapBudget;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.exec.spill.NodeMemory;
@@ -123,7 +124,9 @@ class SystemViewMemoryTest {
     /// With 20 tables of 100 columns. The cache gets half as much as queries.
     private static Session sessionWith(long queryBytes) {
         Session session =
-                new LoneNode(new NodeMemory(queryBytes, 64 << 20), new MemoryDisk())
+                new LoneNode(
+                                new NodeMemory(queryBytes, 64 << 20, HeapBudget.ofThisProcess()),
+                                new MemoryDisk())
                         .engine()
                         .open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
         String columns =

@@ -12,13 +12,13 @@ import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.system.SystemCatalog;
+import io.quorate.sql.system.TestSchemas;
 import io.quorate.sql.type.SessionFormat;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -31,13 +31,20 @@ final class PlanSpaceTest {
     private static final String QUERY = "select relname from pg_class where relnatts > %d limit %d";
 
     private final Schema schema =
-            new Schema(
+            TestSchemas.of(
                     1,
-                    SchemaObjects.NONE,
-                    new SystemCatalog(new Metrics(), Functions.builtin()).views());
+                    List.of(),
+                    List.of(),
+                    new SystemCatalog(
+                                    new Metrics(),
+                                    Functions.builtin(),
+                                    Long.MAX_VALUE,
+                                    List.of(),
+                                    _ -> {})
+                            .views());
     private final HeapBudget heap = new HeapBudget(1 << 29);
     private final PlanSpace space = new PlanCache(heap).space(schema, PATH);
-    private final Principal role = Principal.of(space.schema(), RoleDirectory.SUPERUSER);
+    private final Principal role = Principal.of(schema, RoleDirectory.SUPERUSER);
     private final StatementText text = new StatementText();
 
     private void plan(String sql) {
@@ -59,11 +66,12 @@ final class PlanSpaceTest {
                         schema,
                         seen ->
                                 new Binder(Functions.builtin())
-                                        .bind(
+                                        .bindWithPrivileges(
                                                 Parser.parseScript(sql).getFirst().statement(),
                                                 new BindContext(seen, PATH, SessionFormat.DEFAULT),
                                                 List.of(),
-                                                literals));
+                                                literals)
+                                        .statement());
         return new CompiledPlan(
                 new Planner().plan(bound.result()), RequiredPrivileges.NONE, bound.reads());
     }

@@ -89,32 +89,6 @@ public record ExecutionContext(
                 VersionRange.SUPPORTED.oldest());
     }
 
-    /// Of a run that is not measured, and all done here.
-    public ExecutionContext(
-            StatementAccess statement,
-            @Nullable Object[] parameters,
-            CallContext call,
-            SystemContext system,
-            IntSupplier hiddenRowNumbers,
-            Workspace workspace,
-            @Nullable DeferredChecks deferred) {
-        this(
-                statement,
-                parameters,
-                call,
-                system,
-                hiddenRowNumbers,
-                workspace,
-                deferred,
-                null,
-                null,
-                null,
-                OnDemandLocks.NONE,
-                null,
-                new UsageTally(),
-                VersionRange.SUPPORTED.oldest());
-    }
-
     public ExecutionContext withoutDeferral() {
         return new ExecutionContext(
                 statement,

@@ -13,11 +13,6 @@ public final class NodeMemory {
 
     private final HeapBudget heap;
 
-    /// With a budget of its own.
-    public NodeMemory(long spillableBytesMax, long fixedBytesMax) {
-        this(spillableBytesMax, fixedBytesMax, HeapBudget.ofThisProcess());
-    }
-
     public NodeMemory(long spillableBytesMax, long fixedBytesMax, HeapBudget heap) {
         this.heap = heap;
         this.spillableBytesMax = spillableBytesMax;

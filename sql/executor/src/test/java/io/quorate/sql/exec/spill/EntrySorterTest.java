@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.metrics.Metrics;
 import io.quorate.sim.SimDisk;
 import io.quorate.sim.SimRandom;
@@ -27,7 +28,8 @@ final class EntrySorterTest {
     private final SimRandom random = new SimRandom(Seeds.single(1));
     private final SimDisk disk = new SimDisk(random);
     private final TemporaryFiles files = new TemporaryFiles(disk, new Metrics());
-    private final NodeMemory memory = new NodeMemory(64 << 20, 64 << 20);
+    private final NodeMemory memory =
+            new NodeMemory(64 << 20, 64 << 20, HeapBudget.ofThisProcess());
 
     @ParameterizedTest
     @CsvSource({"64, 0", "64, 0.1", "8192, 0", "8192, 0.1", "8192, 1"})

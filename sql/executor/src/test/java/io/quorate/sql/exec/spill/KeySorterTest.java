@@ -3,6 +3,7 @@ package io.quorate.sql.exec.spill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.metrics.Metrics;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sim.SimDisk;
@@ -23,7 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class KeySorterTest {
     private final SimRandom random = new SimRandom(Seeds.single(1));
     private final TemporaryFiles files = new TemporaryFiles(new SimDisk(random), new Metrics());
-    private final NodeMemory memory = new NodeMemory(64 << 20, 64 << 20);
+    private final NodeMemory memory =
+            new NodeMemory(64 << 20, 64 << 20, HeapBudget.ofThisProcess());
 
     @ParameterizedTest
     @CsvSource({"64, 0", "64, 1", "64, 40000", "65536, 70000"})

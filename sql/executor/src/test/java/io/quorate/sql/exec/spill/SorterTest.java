@@ -7,6 +7,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Disk.DiskFile;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.metrics.Metrics;
 import io.quorate.sim.SimDisk;
 import io.quorate.sim.SimRandom;
@@ -44,7 +45,7 @@ class SorterTest {
     private final SimRandom random = new SimRandom(1);
     private final SimDisk disk = new SimDisk(random);
     private final TemporaryFiles files = new TemporaryFiles(disk, new Metrics());
-    private final NodeMemory memory = new NodeMemory(1 << 20, 1 << 20);
+    private final NodeMemory memory = new NodeMemory(1 << 20, 1 << 20, HeapBudget.ofThisProcess());
 
     /// More runs than can be merged at once, and equal keys whose order must stay.
     @ParameterizedTest
@@ -64,7 +65,7 @@ class SorterTest {
     void packedRowsTakeAFractionOfTheMemory() {
         long[] bytes = new long[2];
         for (int i = 0; i < 2; i++) {
-            NodeMemory enough = new NodeMemory(64 << 20, 64 << 20);
+            NodeMemory enough = new NodeMemory(64 << 20, 64 << 20, HeapBudget.ofThisProcess());
             try (Workspace workspace = new Workspace(enough, files, 32 << 20);
                     Sorter sorter = new Sorter(workspace, new ByFirst(i == 1))) {
                 sortAndCheck(sorter);

@@ -98,10 +98,7 @@ public final class TypeBinary {
     }
 
     /// 22P03 where the bytes do not form a value.
-    public static Object decode(SqlType type, ByteSlice bytes) {
-        return decode(type, bytes, SessionFormat.DEFAULT);
-    }
-
+    ///
     /// @param format knows the labels of enums
     public static Object decode(SqlType type, ByteSlice bytes, SessionFormat format) {
         ByteReader reader = new ByteReader(bytes);
