@@ -3,11 +3,7 @@ package io.quorate.region.engine;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.region.api.EngineBatch;
-import io.quorate.region.api.StorageEngine.Family;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /// A batch as the bytes that RocksDB itself makes of one: eight bytes of sequence number (filled in
 /// by RocksDB), four of count, both little-endian; then per write a type, the number of the column
@@ -18,14 +14,11 @@ final class BatchBytes {
     private static final int DELETION = 0x4;
     private static final int VALUE = 0x5;
 
-    /// A larger batch is a page of one large transaction.
-    private static final int SEARCHED_WRITES_MAX = 1_024;
-
     private BatchBytes() {}
 
     /// @param familyIds RocksDB's numbers of the families, by ordinal
     static byte[] of(EngineBatch batch, int[] familyIds) {
-        List<EngineBatch.Write> writes = withoutOverwrittenLocks(batch.writes());
+        List<EngineBatch.Write> writes = batch.writes();
         int bytes = HEADER_BYTES;
         for (EngineBatch.Write write : writes) {
             ByteSlice value = write.value();
@@ -46,20 +39,5 @@ final class BatchBytes {
             }
         }
         return out.intoSlice().asReadOnlyArray();
-    }
-
-    /// A follower often applies a lock and its removal together, and each would cost a search of the memtable.
-    private static List<EngineBatch.Write> withoutOverwrittenLocks(List<EngineBatch.Write> writes) {
-        if (writes.size() > SEARCHED_WRITES_MAX) {
-            return writes;
-        }
-        Set<ByteSlice> later = new HashSet<>();
-        List<EngineBatch.Write> kept = new ArrayList<>(writes.size());
-        for (EngineBatch.Write write : writes.reversed()) {
-            if (write.family() != Family.LOCK || later.add(write.key())) {
-                kept.add(write);
-            }
-        }
-        return kept.reversed();
     }
 }

@@ -71,7 +71,6 @@ public final class RocksEngine implements StorageEngine {
     private final AtomicLong ingestFiles = new AtomicLong();
     private final AtomicLong ingestFilesAtLastMerge = new AtomicLong();
     private final AtomicLong ingestions = new AtomicLong();
-    private final LockPresence locks = new LockPresence();
     private final DiskFullWait diskFull = new DiskFullWait();
     private final SpaceReclaimer reclaimer;
     private final List<SmallFileMerger> mergers;
@@ -213,7 +212,7 @@ public final class RocksEngine implements StorageEngine {
         }
         enter();
         try (WriteBatch bytes = new WriteBatch(BatchBytes.of(batch, familyIds))) {
-            add(tracked(hasLocks(batch), () -> db.write(unlogged, bytes)));
+            add(() -> db.write(unlogged, bytes));
             freeIdle();
         } catch (RocksDBException e) {
             throw failed("write", e);
@@ -240,15 +239,12 @@ public final class RocksEngine implements StorageEngine {
         }
         enter();
         try {
-            diskFull.retry(
-                    tracked(
-                            family == Family.LOCK,
-                            () ->
-                                    db.deleteRange(
-                                            handle(family),
-                                            unlogged,
-                                            lower.asReadOnlyArray(),
-                                            end.asReadOnlyArray())));
+            diskFull.retry(() ->
+                    db.deleteRange(
+                            handle(family),
+                            unlogged,
+                            lower.asReadOnlyArray(),
+                            end.asReadOnlyArray()));
             reclaimer.add(family, lower, end, isDiscarded);
             freeIdle();
         } catch (RocksDBException e) {
@@ -275,23 +271,6 @@ public final class RocksEngine implements StorageEngine {
             deletingFiles.exclusive().unlock();
         }
         freeIdle();
-    }
-
-    private static boolean hasLocks(EngineBatch batch) {
-        for (EngineBatch.Write write : batch.writes()) {
-            if (write.family() == Family.LOCK) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private DiskFullWait.Write tracked(boolean changesLocks, DiskFullWait.Write write) {
-        return changesLocks ? () -> locks.change(write) : write;
-    }
-
-    LockPresence locks() {
-        return locks;
     }
 
     /// Runs a write that may add keys.
@@ -592,10 +571,7 @@ public final class RocksEngine implements StorageEngine {
     void ingest(Family family, List<String> files) throws RocksDBException {
         try (IngestExternalFileOptions options =
                 new IngestExternalFileOptions().setMoveFiles(true)) {
-            add(
-                    tracked(
-                            family == Family.LOCK,
-                            () -> db.ingestExternalFile(handle(family), files, options)));
+            add(() -> db.ingestExternalFile(handle(family), files, options));
         }
         ingestions.incrementAndGet();
         if (family == Family.LOCK) {

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -30,16 +29,11 @@ final class RocksSnapshot implements EngineSnapshot {
     private final ReadOptions options;
     private final AtomicReference<@Nullable RocksCursor> spare = new AtomicReference<>();
 
-    private final long lockGeneration;
-    private final IntPredicate lockProbe = this::hasNoLocks;
-
     RocksSnapshot(RocksEngine engine, RocksDB db) {
         this.engine = engine;
         this.db = db;
         ingestions = engine.ingestions();
-        long before = engine.locks().beforeSnapshot();
         snapshot = db.getSnapshot();
-        lockGeneration = engine.locks().generationSince(before);
         options = new ReadOptions().setSnapshot(snapshot);
     }
 
@@ -51,35 +45,13 @@ final class RocksSnapshot implements EngineSnapshot {
 
     @Override
     public @Nullable ByteSlice get(Family family, ByteSlice key) {
-        return isKnownEmpty(family) ? null : engine.get(options, family, key);
-    }
-
-    private boolean isKnownEmpty(Family family) {
-        return family == Family.LOCK && engine.locks().isEmpty(lockGeneration, lockProbe);
-    }
-
-    private boolean hasNoLocks(int tombstonesMax) {
-        try (RocksCursor cursor =
-                new RocksCursor(
-                        engine,
-                        engine.handle(Family.LOCK),
-                        snapshot,
-                        ByteSlice.EMPTY,
-                        null,
-                        tombstonesMax,
-                        RocksCursor::free)) {
-            cursor.seekToFirst();
-            return !cursor.valid() && !cursor.gaveUp();
-        }
+        return engine.get(options, family, key);
     }
 
     /// Neighbours are found by one cursor: it costs a step for each key that exists, and next to nothing
     /// for the others. Where it would have to step over many deleted keys, each is looked up by itself.
     @Override
     public List<@Nullable ByteSlice> getAll(Family family, List<ByteSlice> keys) {
-        if (isKnownEmpty(family)) {
-            return Collections.<@Nullable ByteSlice>nCopies(keys.size(), null);
-        }
         // A cursor would not consult the Bloom filters.
         if (family == Family.WRITE && keys.size() > 2) {
             return engine.getAll(options, family, keys);
@@ -125,9 +97,6 @@ final class RocksSnapshot implements EngineSnapshot {
     @Override
     public Cursor impatientCursor(
             Family family, ByteSlice lower, @Nullable ByteSlice upper, int tombstonesMax) {
-        if (isKnownEmpty(family)) {
-            return new EmptyCursor();
-        }
         RocksCursor known = spare.getAndSet(null);
         if (known != null) {
             if (known.isOver(engine.handle(family), lower, upper, tombstonesMax)) {

@@ -62,7 +62,6 @@ public final class MvccReader implements AutoCloseable {
 
     private List<@Nullable ByteSlice> expectedLocks = List.of();
     private int expectedAt;
-    private boolean hasFoundLocks;
 
     /// @param range the keys that will be asked for
     public MvccReader(EngineSnapshot snapshot, KeyRange range) {
@@ -150,14 +149,8 @@ public final class MvccReader implements AutoCloseable {
     /// All locks of a key; only for who may write.
     public KeyLocks locks(ByteSlice key) {
         ByteSlice bytes = storedLocks(key);
-        hasFoundLocks |= bytes != null;
         return new KeyLocks(
                 key, bytes == null ? List.of() : LockRecord.decodeAll(bytes), held().get(key));
-    }
-
-    /// Whether [#locks] has found a stored lock.
-    public boolean hasFoundLocks() {
-        return hasFoundLocks;
     }
 
     /// The lock that may concern a reader.

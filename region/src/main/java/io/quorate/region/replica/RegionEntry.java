@@ -34,6 +34,8 @@ sealed interface RegionEntry {
     int INGEST_WITH_LOCKS = 9;
     int CHECKSUM = 10;
     int INGEST_NEWEST = 11;
+
+    /// Written by release 0.4.0 only, and read as [#OPENING_WRITE].
     int FIRST_LOCKS = 12;
 
     /// In the tag of a write: the version that it replaces follows.
@@ -50,13 +52,11 @@ sealed interface RegionEntry {
     ///     when the region's safe point has passed that, it does nothing. Null if it only ends
     ///     something
     /// @param replaced see [io.quorate.region.mvcc.MvccReader#replacedBy]; empty before cluster version 4
-    /// @param foundNoLocks whether none of its keys had a stored lock. Only with `opensFor`, and from cluster version 4
     record Write(
             RegionEpoch epoch,
             @Nullable Timestamp opensFor,
             EngineBatch writes,
-            Map<ByteSlice, ByteSlice> replaced,
-            boolean foundNoLocks)
+            Map<ByteSlice, ByteSlice> replaced)
             implements RegionEntry {}
 
     /// Adds the files of a bulk load, or of a phase of a large commit.
@@ -89,8 +89,7 @@ sealed interface RegionEntry {
         switch (this) {
             case Write write -> {
                 Timestamp start = write.opensFor;
-                out.putByte(
-                        start == null ? WRITE : write.foundNoLocks ? FIRST_LOCKS : OPENING_WRITE);
+                out.putByte(start == null ? WRITE : OPENING_WRITE);
                 putEpoch(out, write.epoch);
                 if (start != null) {
                     out.putLong(start.value());
@@ -205,9 +204,9 @@ sealed interface RegionEntry {
         RegionEpoch epoch = new RegionEpoch(in.getVarLong(), in.getVarLong());
         RegionEntry entry =
                 switch (type) {
-                    case WRITE -> getWrite(epoch, null, false, in);
+                    case WRITE -> getWrite(epoch, null, in);
                     case OPENING_WRITE, FIRST_LOCKS ->
-                            getWrite(epoch, new Timestamp(in.getLong()), type == FIRST_LOCKS, in);
+                            getWrite(epoch, new Timestamp(in.getLong()), in);
                     case INGEST, INGEST_WITH_LOCKS, INGEST_NEWEST -> getIngest(epoch, type, in);
                     case SPLIT, AUTOMATIC_SPLIT -> getSplit(epoch, type == SPLIT, in);
                     case MERGE -> new Merge(epoch, Codecs.of(MergeStep.class).read(in));
@@ -247,8 +246,7 @@ sealed interface RegionEntry {
         }
     }
 
-    private static Write getWrite(
-            RegionEpoch epoch, @Nullable Timestamp opensFor, boolean foundNoLocks, ByteReader in) {
+    private static Write getWrite(RegionEpoch epoch, @Nullable Timestamp opensFor, ByteReader in) {
         Map<ByteSlice, ByteSlice> replaced = new HashMap<>();
         EngineBatch batch = new EngineBatch();
         int count = in.getCount();
@@ -265,7 +263,7 @@ sealed interface RegionEntry {
                 replaced.put(key, in.getBytes());
             }
         }
-        return new Write(epoch, opensFor, batch, replaced, foundNoLocks);
+        return new Write(epoch, opensFor, batch, replaced);
     }
 
     private static Ingest getIngest(RegionEpoch epoch, int type, ByteReader in) {

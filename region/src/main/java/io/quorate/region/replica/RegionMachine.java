@@ -40,7 +40,6 @@ import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -548,7 +547,6 @@ final class RegionMachine implements BatchingMachine {
 
     /// Completes the batch with its records, and tells the caches which keys are about to change.
     private void beginWrite(Batch batch) {
-        batch.newLocks.forEach((key, locks) -> batch.writes.put(Family.LOCK, key, locks));
         RegionRecords.putApplied(batch.writes, batch.descriptor.id(), batch.applied);
         if (!batch.mergeState.equals(mergeState)) {
             RegionRecords.putMergeState(batch.writes, batch.descriptor.id(), batch.mergeState);
@@ -634,11 +632,6 @@ final class RegionMachine implements BatchingMachine {
     private final class Batch {
         private final EngineBatch writes = new EngineBatch();
         private final Map<ByteSlice, ByteSlice> replaced;
-
-        /// The locks of keys that have none in the engine once `writes` is there. They are added last, unless the batch removes
-        /// them again: a follower that applies a prewrite and its commit together writes neither a lock nor a tombstone.
-        private final Map<ByteSlice, ByteSlice> newLocks = new LinkedHashMap<>();
-
         private final List<ByteSlice> removedLocks = new ArrayList<>();
         private final List<RegionDescriptor> newRegions = new ArrayList<>();
         private boolean changesLocks;
@@ -669,7 +662,7 @@ final class RegionMachine implements BatchingMachine {
         }
 
         int size() {
-            return writes.writes().size() + newLocks.size();
+            return writes.writes().size();
         }
 
         /// @param content null for an entry without data
@@ -796,13 +789,7 @@ final class RegionMachine implements BatchingMachine {
             Timestamp newest = applied.newest();
             for (EngineBatch.Write one : write.writes().writes()) {
                 ByteSlice value = one.value();
-                if (one.family() != Family.LOCK || !isNewLock(one.key(), write)) {
-                    writes.add(one);
-                } else if (value == null) {
-                    newLocks.remove(one.key());
-                } else {
-                    newLocks.put(one.key(), value);
-                }
+                writes.add(one);
                 if (value != null && one.family() != Family.LOCK) {
                     versionBytes += (long) one.key().length() + value.length();
                 }
@@ -817,10 +804,6 @@ final class RegionMachine implements BatchingMachine {
             }
             applied = applied.withWritten(applied.unswept() + records, newest);
             return new ApplyResult.Written();
-        }
-
-        private boolean isNewLock(ByteSlice key, RegionEntry.Write write) {
-            return write.foundNoLocks() || (!newLocks.isEmpty() && newLocks.containsKey(key));
         }
 
         /// At once and durably, before the batch: a crash in between has it done again. The versions are the first of their

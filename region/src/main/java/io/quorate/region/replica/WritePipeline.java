@@ -221,8 +221,7 @@ final class WritePipeline {
     private record Judged(
             WriteCommand command,
             WriteCommand.Outcome outcome,
-            Map<ByteSlice, ByteSlice> replaced,
-            boolean foundNoLocks) {}
+            Map<ByteSlice, ByteSlice> replaced) {}
 
     /// One run of a command from its latches to its answer.
     private final class Attempt {
@@ -377,7 +376,7 @@ final class WritePipeline {
             // The safe point may rise until the entry is applied, which looks again.
             RegionReply.Answer refusal = ready.refusalAt(machine.retention().safePoint());
             if (refusal != null) {
-                return new Judged(ready, WriteCommand.Outcome.unchanged(refusal), Map.of(), false);
+                return new Judged(ready, WriteCommand.Outcome.unchanged(refusal), Map.of());
             }
             CachedRows.Reader cached = machine.cache().rows().reader();
             try (EngineSnapshot snapshot = context.engine().snapshot();
@@ -404,16 +403,8 @@ final class WritePipeline {
                 return new Judged(
                         ready,
                         logged,
-                        ready.latchesAllKeys() ? reader.replacedBy(logged.writes()) : Map.of(),
-                        isAsyncPrewrite(outcome) && !reader.hasFoundLocks());
+                        ready.latchesAllKeys() ? reader.replacedBy(logged.writes()) : Map.of());
             }
-        }
-
-        /// Only its locks are short-lived enough for a follower to see them come and go in one batch.
-        private boolean isAsyncPrewrite(WriteCommand.Outcome outcome) {
-            return computesCommit
-                    && outcome.reply() instanceof RegionReply.Prewritten prewritten
-                    && prewritten.committedAt() == null;
         }
 
         private WriteCommand.Outcome withFiles(WriteCommand.Outcome outcome, MvccReader reader) {
@@ -442,8 +433,7 @@ final class WritePipeline {
                                     header.epoch(),
                                     opensFor,
                                     judged.outcome().writes(),
-                                    judged.replaced(),
-                                    judged.foundNoLocks())
+                                    judged.replaced())
                             : new RegionEntry.Ingest(header.epoch(), opensFor, files);
             ByteSlice bytes = entry.encode();
             if (bytes.length() > ENTRY_BYTES_MAX) {

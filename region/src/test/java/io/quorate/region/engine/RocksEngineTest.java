@@ -40,12 +40,13 @@ class RocksEngineTest {
                 try (EngineSnapshot locked = engine.snapshot()) {
                     remove.run();
                     try (EngineSnapshot empty = engine.snapshot()) {
-                        for (int i = 0; i < 200; i++) {
-                            assertThat(empty.get(Family.LOCK, KEY)).isNull();
-                            assertThat(locked.get(Family.LOCK, KEY)).isNotNull();
-                        }
+
+                        assertThat(empty.get(Family.LOCK, KEY)).isNull();
+                        assertThat(locked.get(Family.LOCK, KEY)).isNotNull();
+
                         try (EngineSnapshot.Cursor cursor = empty.cursor(Family.LOCK, KEY, null)) {
-                            assertThat(cursor).isInstanceOf(EmptyCursor.class);
+                            cursor.seekToFirst();
+                            assertThat(cursor.valid()).isFalse();
                         }
                     }
                 }

@@ -12,26 +12,22 @@ import java.lang.management.ManagementFactory;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RegionEntryTest {
-    /// Type 3 is the one that earlier releases read.
+    /// Release 0.4.0 wrote type 12 for some prewrites.
     @ParameterizedTest
-    @CsvSource({"false, 3", "true, 12"})
-    void aPrewriteSaysWhetherItsKeysHadLocks(boolean foundNoLocks, int type) {
+    @ValueSource(bytes = {3, 12})
+    void bothTypesOfPrewriteAreRead(byte type) {
         EngineBatch batch = new EngineBatch();
         batch.put(Family.LOCK, ByteSlice.utf8("key"), ByteSlice.utf8("lock"));
         ByteSlice bytes =
-                new RegionEntry.Write(
-                                new RegionEpoch(1, 1),
-                                new Timestamp(2),
-                                batch,
-                                Map.of(),
-                                foundNoLocks)
+                new RegionEntry.Write(new RegionEpoch(1, 1), new Timestamp(2), batch, Map.of())
                         .encode();
-        assertThat((int) bytes.get(1)).isEqualTo(type);
-        assertThat(((RegionEntry.Write) RegionEntry.decode(bytes)).foundNoLocks())
-                .isEqualTo(foundNoLocks);
+        assertThat((int) bytes.get(1)).isEqualTo(3);
+        byte[] stored = bytes.toByteArray();
+        stored[1] = type;
+        assertThat(RegionEntry.decode(ByteSlice.wrap(stored)).encode()).isEqualTo(bytes);
     }
 
     @Test
@@ -42,8 +38,7 @@ class RegionEntryTest {
             batch.delete(Family.LOCK, ByteSlice.utf8("key " + i));
         }
         RegionEntry entry =
-                new RegionEntry.Write(
-                        new RegionEpoch(1, 1), new Timestamp(2), batch, Map.of(), false);
+                new RegionEntry.Write(new RegionEpoch(1, 1), new Timestamp(2), batch, Map.of());
         ByteSlice bytes = entry.encode();
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();

@@ -15,7 +15,6 @@ import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.RegionId;
-import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimRandom;
 import io.quorate.testing.Scaled;
@@ -98,15 +97,7 @@ class NodeCommitTest {
             assertThat(cluster.metric(LEADER, FSYNCS) - fsyncs).isEqualTo(commits);
             assertThat(cluster.writesOf(LEADER)).hasSize(commits);
             cluster.stores.awaitSameEverywhere();
-            assertThat(lockWrites(cluster, FOLLOWER)).isLessThan(lockWrites(cluster, LEADER) / 4);
         }
-    }
-
-    private static long lockWrites(OneLeader cluster, NodeId node) {
-        return cluster.writesOf(node).stream()
-                .flatMap(each -> each.batch().writes().stream())
-                .filter(write -> write.family() == Family.LOCK)
-                .count();
     }
 
     @Test
