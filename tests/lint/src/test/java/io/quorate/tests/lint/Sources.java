@@ -23,6 +23,7 @@ record Sources(Path root) {
 
     private static final String TOOL_VERSIONS =
             "<(error-prone|nullaway|google-java-format).version>";
+    private static final String TOOL_OPTIONS = "tests/lint/error-prone.txt";
     private static final Pattern WORD = Pattern.compile("\\w+");
 
     List<Path> all() throws IOException {
@@ -32,11 +33,11 @@ record Sources(Path root) {
     }
 
     /// The files that differ from the checked commit, and the main sources that name a class whose `@Nullable` lines have
-    /// changed. Without that commit, or with other versions of the tools, these are all files.
+    /// changed. Without that commit, or with other versions or options of the tools, these are all files.
     List<Path> changed() throws IOException, InterruptedException {
         String commit = Files.readString(root.resolve(CHECKED_COMMIT)).strip();
-        if (!Files.exists(root.resolve(".git"))
-                || git("rev-list", "--ignore-missing", "--max-count=1", commit).isEmpty()
+        if (!canRead(commit)
+                || !differing(commit, "--diff-filter=M", TOOL_OPTIONS).isEmpty()
                 || !differing(commit, "-G" + TOOL_VERSIONS, "pom.xml").isEmpty()) {
             return all();
         }
@@ -59,15 +60,29 @@ record Sources(Path root) {
     }
 
     List<String> git(String... arguments) throws IOException, InterruptedException {
+        ProcessBuilder builder = gitCommand(arguments);
+        Process git = builder.start();
+        String output = new String(git.getInputStream().readAllBytes(), UTF_8);
+        assertThat(git.waitFor()).as("the status of %s", builder.command()).isZero();
+        return output.lines().toList();
+    }
+
+    /// False without the history, and where git refuses the checkout, such as one of another user in a container.
+    private boolean canRead(String commit) throws IOException, InterruptedException {
+        return Files.exists(root.resolve(".git"))
+                && gitCommand("cat-file", "-e", commit).start().waitFor() == 0;
+    }
+
+    private ProcessBuilder gitCommand(String... arguments) {
         ProcessBuilder builder =
                 new ProcessBuilder("git")
                         .directory(root.toFile())
                         .redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.command().addAll(List.of(arguments));
-        Process git = builder.start();
-        String output = new String(git.getInputStream().readAllBytes(), UTF_8);
-        assertThat(git.waitFor()).as("the status of %s", builder.command()).isZero();
-        return output.lines().toList();
+        // In a hook or under `rebase --exec`, these name the caller's repository.
+        List.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE")
+                .forEach(builder.environment()::remove);
+        return builder;
     }
 
     private List<String> differing(String commit, String option, String paths)

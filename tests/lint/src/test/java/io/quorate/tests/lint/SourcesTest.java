@@ -19,6 +19,7 @@ class SourcesTest {
         write("m/src/main/Caller.java", "Callee");
         write("m/src/main/Other.java", "");
         write("pom.xml", "<nullaway.version>1");
+        write("tests/lint/error-prone.txt", "-Xep:One");
         write(Sources.CHECKED_COMMIT, "1".repeat(40));
         assertThat(changed()).as("without git").hasSize(3);
         sources.git("init", "-q");
@@ -45,6 +46,17 @@ class SourcesTest {
         assertThat(changed()).containsExactly("Callee.java", "Caller.java", "Untracked.java");
         write("pom.xml", "<nullaway.version>2");
         assertThat(changed()).hasSize(4);
+        write("pom.xml", "<nullaway.version>1");
+        write("tests/lint/error-prone.txt", "-Xep:Two");
+        assertThat(changed()).as("with other checks").hasSize(4);
+    }
+
+    @Test
+    void allFilesAreSelectedIfGitCannotReadTheCheckout() throws Exception {
+        write("m/src/main/Only.java", "");
+        write(Sources.CHECKED_COMMIT, "1".repeat(40));
+        write(".git", "gitdir: gone");
+        assertThat(changed()).containsExactly("Only.java");
     }
 
     private List<String> changed() throws IOException, InterruptedException {
