@@ -6,9 +6,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 
 /// A child process whose output and errors go to one file. Closing kills it and its descendants.
 public final class Subprocess implements AutoCloseable {
+    /// Only detects a hang. A command such as `migrate` works for minutes on a busy machine.
+    private static final long EXIT_SECONDS_MAX = 600;
+
     private final Path log = Files.createTempFile("quorate-subprocess", ".log");
     private final Process process;
 
@@ -28,7 +32,8 @@ public final class Subprocess implements AutoCloseable {
     }
 
     public String awaitExit(int status) {
-        Await.until("the process exits", () -> !process.isAlive());
+        process.onExit().completeOnTimeout(process, EXIT_SECONDS_MAX, TimeUnit.SECONDS).join();
+        assertThat(process.isAlive()).as(() -> "the process hangs after:\n" + output()).isFalse();
         assertThat(process.exitValue()).as(this::output).isEqualTo(status);
         return output();
     }
