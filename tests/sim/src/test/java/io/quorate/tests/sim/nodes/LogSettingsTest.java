@@ -180,17 +180,18 @@ final class LogSettingsTest {
                                 .split(" ", -1));
     }
 
-    /// Cuts the gateway off ever later in a commit, until that leaves the outcome open.
+    /// Cuts the gateway off ever later in a commit, until that leaves the outcome open. The steps are shorter than the
+    /// time between the commit's request and its answer. A gateway that has the answer waits for all nodes to learn the schema.
     @Test
     @LongTier
     void aCommitOfUnknownOutcomeIsNotLoggedAsRolledBack() {
         String answer = "";
         for (int step = 0; !answer.equals("ERROR 08007"); step++) {
-            assertThat(step).isLessThan(40);
+            assertThat(step).isLessThan(160);
             take();
             client.run("BEGIN; CREATE ROLE r" + step);
             Promise<String> commit = client.start("COMMIT");
-            scenario.world.runFor(Duration.ofMillis(step));
+            scenario.world.runFor(Duration.ofNanos(250_000L * step));
             scenario.world
                     .network()
                     .partition(List.of(new NodeId(2)), List.of(new NodeId(1), new NodeId(3)));
