@@ -24,9 +24,14 @@ static long now_millis(void) {
     return now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-static int delayed(long call, int descriptor) {
+/* Also runs at exit, where RocksDB waits for the sync of a flush if one happens to be under way. */
+__attribute__((destructor)) static void delay(void) {
     long began = now_millis();
     while (now_millis() - began < delay_millis()) usleep(10000);
+}
+
+static int delayed(long call, int descriptor) {
+    delay();
     return syscall(call, descriptor);
 }
 

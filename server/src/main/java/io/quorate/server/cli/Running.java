@@ -4,6 +4,9 @@ import io.quorate.common.env.MachineEnv.Halt;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.node.QuorateNode;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
@@ -23,6 +26,8 @@ final class Running implements Halt {
     private static final Logger log = LoggerFactory.getLogger(Running.class);
     private static final long NOTICE_SECONDS = 10;
     private static final long HALT_LOG_MILLIS = 2_000;
+    private static final long HALT_LINK_MILLIS = 5_000;
+    private static final int HALT_STATUS = 3;
     private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /// Says why the node cannot go on and ends the process: whatever is not durable now would have to
@@ -36,11 +41,41 @@ final class Running implements Halt {
                             "quorate: " + node + " stops: " + FailureReport.sentence(cause));
                 };
         try {
-            Thread.ofPlatform().name("halt").start(explain).join(HALT_LOG_MILLIS);
+            runForAtMost(HALT_LOG_MILLIS, explain);
+        } finally {
+            endProcess();
+        }
+    }
+
+    /// Ends the process, with a fallback: linking a native function loads classes, which may be on a stalled disk.
+    private static void endProcess() {
+        try {
+            runForAtMost(HALT_LINK_MILLIS, Running::exitAtOnce);
+        } finally {
+            Runtime.getRuntime().halt(HALT_STATUS);
+        }
+    }
+
+    private static void runForAtMost(long millis, Runnable work) {
+        try {
+            Thread.ofPlatform().name("halt").start(work).join(millis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } finally {
-            Runtime.getRuntime().halt(3);
+        }
+    }
+
+    /// Ends the process without the exit handlers of native libraries, which [Runtime#halt] runs. RocksDB's handler waits for its
+    /// flushes and compactions, and those never end on a stalled disk.
+    @SuppressWarnings("restricted")
+    private static void exitAtOnce() {
+        Linker linker = Linker.nativeLinker();
+        try {
+            linker.downcallHandle(
+                            linker.defaultLookup().findOrThrow("_exit"),
+                            FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT))
+                    .invokeExact(HALT_STATUS);
+        } catch (Throwable e) {
+            throw new IllegalStateException("cannot call _exit", e);
         }
     }
 
@@ -148,7 +183,7 @@ final class Running implements Halt {
                                         running.close();
                                     } catch (Exception | Error e) {
                                         log.error("did not close cleanly", e);
-                                        Runtime.getRuntime().halt(3);
+                                        endProcess();
                                     }
                                     closed.countDown();
                                 }));
