@@ -6,7 +6,6 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.quorate.pgwire.EventLoops;
@@ -52,9 +51,7 @@ final class Dialer implements AutoCloseable {
                         .channelFactory(channels)
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                        .option(
-                                ChannelOption.WRITE_BUFFER_WATER_MARK,
-                                new WriteBufferWaterMark(Outbox.BYTES_MAX / 2, Outbox.BYTES_MAX));
+                        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, Outbox.WATER_MARK);
     }
 
     /// Returns at once, and later calls either `connected` or `failed`.

@@ -19,11 +19,23 @@ sealed interface Frame {
     /// In a hello, the node of a [GuestCall].
     int GUEST = 0;
 
-    /// The first frame of a connection. Later releases may append fields, which are ignored.
+    /// In a hello, the process of a sender that does not offer to share the connection.
+    long NO_PROCESS = 0;
+
+    /// The first frame of a connection, and a lower node's answer to one that names its process. Later releases may append
+    /// fields, which are ignored.
     ///
     /// @param target the node that the sender means to reach; 0 if it does not say
     /// @param priority of the connection's traffic. Releases up to 0.3.0 neither send nor read it
-    record Hello(long clusterId, int node, int target, VersionRange versions, Priority priority)
+    /// @param process a random number for this run of the sender, which then also takes calls and messages on the connection.
+    ///     Releases up to 0.4.0 neither send nor read it
+    record Hello(
+            long clusterId,
+            int node,
+            int target,
+            VersionRange versions,
+            Priority priority,
+            long process)
             implements Frame {}
 
     /// The answer to an unacceptable hello, and the last frame of its connection.
@@ -83,6 +95,7 @@ sealed interface Frame {
                             case SYSTEM -> 1;
                             case BULK -> 2;
                         });
+                out.putLong(hello.process());
             }
             case Refused refused -> {
                 out.putByte(5);
@@ -128,13 +141,20 @@ sealed interface Frame {
                 long clusterId = in.getLong();
                 int node = in.getInt();
                 yield newest == 1
-                        ? new Hello(clusterId, node, 0, new VersionRange(1, 1), Priority.FOREGROUND)
+                        ? new Hello(
+                                clusterId,
+                                node,
+                                0,
+                                new VersionRange(1, 1),
+                                Priority.FOREGROUND,
+                                NO_PROCESS)
                         : new Hello(
                                 clusterId,
                                 node,
                                 in.getInt(),
                                 new VersionRange(in.getByte(), newest),
-                                readPriority(in));
+                                readPriority(in),
+                                in.remaining() == 0 ? NO_PROCESS : in.getLong());
             }
             case 1 -> new Call(in.getVarLong(), in.getString(), in.getRaw(in.remaining()));
             case 2 -> new Reply(in.getVarLong(), 0, in.getRaw(in.remaining()));

@@ -58,7 +58,14 @@ public final class GuestCall {
         service.requests().write(request, body);
         ByteWriter out = new ByteWriter();
         out.putRaw(
-                new Frame.Hello(clusterId, Frame.GUEST, target, VERSIONS, Priority.SYSTEM).head());
+                new Frame.Hello(
+                                clusterId,
+                                Frame.GUEST,
+                                target,
+                                VERSIONS,
+                                Priority.SYSTEM,
+                                Frame.NO_PROCESS)
+                        .head());
         Frame call = new Frame.Call(CALL_ID, service.name(), body.intoSlice());
         out.putRaw(call.head());
         out.putRaw(call.body());

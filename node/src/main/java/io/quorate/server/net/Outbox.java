@@ -2,6 +2,7 @@ package io.quorate.server.net;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.AttributeKey;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.pgwire.EventLoops;
@@ -23,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
     /// Bytes that may wait for a peer before messages to it are dropped and calls refused.
     static final int BYTES_MAX = 64 << 20;
+
+    /// Makes a channel unwritable at that limit.
+    static final WriteBufferWaterMark WATER_MARK =
+            new WriteBufferWaterMark(BYTES_MAX / 2, BYTES_MAX);
 
     /// A buffer is closed at this size.
     private static final int BUFFER_BYTES = 64 << 10;

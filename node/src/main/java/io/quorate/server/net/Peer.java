@@ -1,10 +1,10 @@
 package io.quorate.server.net;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
@@ -13,26 +13,31 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// This node's connections to another: one per [Priority], so that no class of traffic waits behind another's bytes.
 /// Each is opened when it is needed, and again after it broke.
+///
+/// Of two nodes' foreground connections, both use the one that the lower node has opened, so that replies share a socket write
+/// with calls and Raft messages. The higher node's own connection tells it which process has the peer's address. It uses no
+/// connection of another process, such as a stale copy of the peer. Nor does it share while replies are large, since Raft
+/// messages would wait behind them.
 final class Peer {
     private static final Logger log = LoggerFactory.getLogger(Peer.class);
-    private static final Link CLOSED = new Link(null, "the connection was given up", Map.of());
+    private static final Link CLOSED = new Link(null, "the connection was given up");
+
+    static final int LARGE_REPLY_BYTES = 256 << 10;
+    private static final long UNSHARED_NANOS = 10_000_000_000L;
 
     private final NodeId id;
     private final InetSocketAddress address;
     private final Dialer dialer;
-    private final Function<Priority, Frame.Hello> hello;
+    private final Host host;
     private final ReentrantLock lock = new ReentrantLock();
-    private final AtomicLong nextCall = new AtomicLong();
 
     /// Written under `lock`.
     private final Map<Priority, Promise<Link>> links = new ConcurrentHashMap<>();
@@ -44,21 +49,36 @@ final class Peer {
 
     private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
 
-    /// What came of opening a connection: a channel, or why there is none.
-    private record Link(
-            @Nullable Channel channel,
-            String why,
-            Map<Long, Promise<CallResult<Frame.Reply>>> open) {}
+    /// As the peer has named it on this node's own foreground connection.
+    private volatile long process = Frame.NO_PROCESS;
 
-    Peer(
-            NodeId id,
-            InetSocketAddress address,
-            Dialer dialer,
-            Function<Priority, Frame.Hello> hello) {
+    private volatile long unsharedUntilNanos = System.nanoTime();
+
+    /// What came of opening a connection: that, or why there is none.
+    private record Link(@Nullable Connection connection, String why) {}
+
+    /// What a peer needs of its node's network.
+    interface Host {
+        Frame.Hello hello(NodeId target, Priority priority);
+
+        /// The active foreground connection that a process of a lower node has opened; null if there is none.
+        @Nullable Connection openedBy(long process);
+
+        /// Serves the requests that arrive on one connection.
+        Requests requestsFrom(NodeId sender, Priority priority);
+    }
+
+    interface Requests {
+        void answer(Channel channel, Frame.Call call);
+
+        void take(Frame.Message message);
+    }
+
+    Peer(NodeId id, InetSocketAddress address, Dialer dialer, Host host) {
         this.id = id;
         this.address = address;
         this.dialer = dialer;
-        this.hello = hello;
+        this.host = host;
     }
 
     InetSocketAddress address() {
@@ -70,41 +90,30 @@ final class Peer {
         if (connected == null) {
             return new CallResult.NotSent<>("no connection to " + id + " in time");
         }
-        Channel channel = connected.channel();
-        if (channel == null) {
-            return new CallResult.NotSent<>("no connection to " + id + ": " + connected.why());
-        }
-        if (Outbox.of(channel).isFull()) {
-            return new CallResult.NotSent<>("the send queue to " + id + " is full");
-        }
-        long callId = nextCall.incrementAndGet();
-        Promise<CallResult<Frame.Reply>> answer = new Promise<>();
-        connected.open().put(callId, answer);
-        if (!channel.isActive()) {
-            answer.complete(new CallResult.NoAnswer<>("connection to " + id + " closed"));
-        }
-        Outbox.of(channel).send(new Frame.Call(callId, service, request));
-        CallResult<Frame.Reply> result =
-                Network.await(
-                        env,
-                        answer,
-                        timeoutNanos,
-                        () -> Outbox.of(channel).send(Frame.Message.givenUp(callId)));
-        connected.open().remove(callId);
-
-        return result == null
-                ? new CallResult.NoAnswer<>("no answer from " + id + " in time")
-                : result;
+        Connection own = connected.connection();
+        return own == null
+                ? new CallResult.NotSent<>("no connection to " + id + ": " + connected.why())
+                : sharedOr(own).call(env, service, request, timeoutNanos);
     }
 
-    /// Drops the message while the peer does not keep up: it would be stale when it arrives, and
-    /// whoever sent it sends it again.
+    /// Drops the message while there is no connection.
     void send(Frame message) {
         Link connected = link(Priority.current()).peek();
-        Channel channel = connected == null ? null : connected.channel();
-        if (channel != null && !Outbox.of(channel).isFull()) {
-            Outbox.of(channel).send(message);
+        Connection own = connected == null ? null : connected.connection();
+        if (own != null) {
+            sharedOr(own).send(message);
         }
+    }
+
+    /// Records a foreground reply of at least [#LARGE_REPLY_BYTES], in either direction.
+    void noteLargeReply() {
+        unsharedUntilNanos = System.nanoTime() + UNSHARED_NANOS;
+    }
+
+    private Connection sharedOr(Connection own) {
+        Connection shared =
+                Priority.current() == Priority.FOREGROUND ? host.openedBy(process) : null;
+        return shared != null && System.nanoTime() - unsharedUntilNanos >= 0 ? shared : own;
     }
 
     /// For good.
@@ -112,12 +121,16 @@ final class Peer {
         lock.lock();
         try {
             closed = true;
+            Connection shared = host.openedBy(process);
+            if (shared != null) {
+                shared.close();
+            }
             for (Promise<Link> link : links.values()) {
                 link.complete(CLOSED);
                 Link connected = link.peek();
-                Channel channel = connected == null ? null : connected.channel();
-                if (channel != null) {
-                    channel.close();
+                Connection own = connected == null ? null : connected.connection();
+                if (own != null) {
+                    own.close();
                 }
             }
         } finally {
@@ -149,25 +162,28 @@ final class Peer {
         if (connected == null) {
             return false;
         }
-        Channel channel = connected.channel();
-        return channel == null || !channel.isActive();
+        Connection own = connected.connection();
+        return own == null || !own.isActive();
     }
 
     private Promise<Link> open(Priority priority) {
+        if (priority == Priority.FOREGROUND) {
+            process = Frame.NO_PROCESS;
+        }
         Promise<Link> opened = new Promise<>();
-        Map<Long, Promise<CallResult<Frame.Reply>>> calls = new ConcurrentHashMap<>();
+        Outgoing outgoing = new Outgoing(priority);
         dialer.dial(
                 address,
-                new Outgoing(priority, calls),
+                outgoing,
                 channel -> {
-                    Outbox.of(channel).send(hello.apply(priority));
-                    if (!opened.complete(new Link(channel, "", calls))) {
+                    Outbox.of(channel).send(host.hello(id, priority));
+                    if (!opened.complete(new Link(outgoing.connection(), ""))) {
                         channel.close();
                     }
                 },
                 why -> {
                     logOutage(why);
-                    opened.complete(new Link(null, why, calls));
+                    opened.complete(new Link(null, why));
                 });
         return opened;
     }
@@ -190,16 +206,25 @@ final class Peer {
         }
     }
 
-    /// Takes the replies to this node's calls.
+    /// A connection that this node has opened.
     private final class Outgoing extends FrameHandler {
-        private final Map<Long, Promise<CallResult<Frame.Reply>>> calls;
-
         private final Priority priority;
+        private final Requests requests;
+        private volatile @Nullable Connection connection;
         private boolean isAdmitted;
 
-        private Outgoing(Priority priority, Map<Long, Promise<CallResult<Frame.Reply>>> calls) {
+        private Outgoing(Priority priority) {
             this.priority = priority;
-            this.calls = calls;
+            requests = host.requestsFrom(id, priority);
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            connection = new Connection(id, context.channel());
+        }
+
+        Connection connection() {
+            return Check.present(connection, "a channel has its handlers before it connects");
         }
 
         @Override
@@ -208,26 +233,18 @@ final class Peer {
                 noteReachable(channel);
             }
             switch (frame) {
-                case Frame.Reply reply -> complete(reply.id(), new CallResult.Answered<>(reply));
-                case Frame.Failed failed ->
-                        complete(
-                                failed.id(),
-                                failed.ran()
-                                        ? new CallResult.NoAnswer<>(failed.why())
-                                        : new CallResult.NotSent<>(failed.why()));
+                case Frame.Reply reply -> connection().answered(reply);
+                case Frame.Failed failed -> connection().failed(failed);
+                case Frame.Call call -> requests.answer(channel, call);
+                case Frame.Message message -> requests.take(message);
+                case Frame.Hello hello -> process = hello.process();
                 case Frame.Refused(String reason) -> logRefusal(reason);
-                case Frame.Hello _, Frame.Call _, Frame.Message _ ->
-                        throw new CorruptBytes("the called side sends replies only");
             }
         }
 
         @Override
         void closed(String reason) {
             logOutage(reason);
-            calls.values()
-                    .forEach(answer ->
-                            answer.complete(
-                                    new CallResult.NoAnswer<>("connection to " + id + " broke")));
         }
 
         /// Opens the other connections ahead of their use, because a message is dropped while its connection is down.
@@ -239,13 +256,6 @@ final class Peer {
             if (priority == Priority.SYSTEM) {
                 link(Priority.FOREGROUND);
                 link(Priority.BULK);
-            }
-        }
-
-        private void complete(long callId, CallResult<Frame.Reply> result) {
-            Promise<CallResult<Frame.Reply>> answer = calls.remove(callId);
-            if (answer != null) {
-                answer.complete(result);
             }
         }
     }

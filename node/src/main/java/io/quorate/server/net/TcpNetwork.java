@@ -28,17 +28,20 @@ import io.quorate.pgwire.EventLoops;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The network between processes. Each node keeps one connection per [Priority] to every other, over which its calls
-/// go out and their replies come back; its messages travel there too.
+/// go out and their replies come back; its messages travel there too. Two nodes [share][Peer] one for foreground traffic.
 public final class TcpNetwork implements Network, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TcpNetwork.class);
 
@@ -67,7 +70,18 @@ public final class TcpNetwork implements Network, AutoCloseable {
     /// Oldest first.
     private final Queue<Channel> strangers = new LinkedBlockingQueue<>();
 
+    /// See [Frame.Hello#process].
+    private final long process = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+
+    /// The foreground connections that lower nodes have opened, newest first. A process can have several, until this node
+    /// notices that it has given the others up.
+    private final List<Offered> offered = new CopyOnWriteArrayList<>();
+
+    private final Peer.Host host = new PeerHost();
+
     private volatile @Nullable Env env;
+
+    private record Offered(long process, Connection connection) {}
 
     private record Served<Q, R>(Service<Q, R> service, Handler<Q, R> handler) {
         ByteSlice answer(NodeId from, ByteSlice request) {
@@ -128,6 +142,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
                             .channelFactory(listeners)
                             .option(ChannelOption.SO_REUSEADDR, true)
                             .childOption(ChannelOption.TCP_NODELAY, true)
+                            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, Outbox.WATER_MARK)
                             .childHandler(
                                     new ChannelInitializer<SocketChannel>() {
                                         @Override
@@ -172,10 +187,8 @@ public final class TcpNetwork implements Network, AutoCloseable {
                 }
             });
             if (!closed) {
-                others.forEach((id, at) ->
-                        peers.computeIfAbsent(
-                                id,
-                                _ -> new Peer(id, at, dialer, priority -> hello(id, priority))));
+                others.forEach(
+                        (id, at) -> peers.computeIfAbsent(id, _ -> new Peer(id, at, dialer, host)));
             }
         } finally {
             changingPeers.unlock();
@@ -212,6 +225,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
         }
         return switch (peer.call(env(), service.name(), bytes, timeoutNanos)) {
             case CallResult.Answered<Frame.Reply>(Frame.Reply reply) -> {
+                noteReply(to, reply);
                 RoundTrips.add(reply.roundTrips());
                 yield decodeReply(service, reply.reply());
             }
@@ -267,6 +281,14 @@ public final class TcpNetwork implements Network, AutoCloseable {
         }
     }
 
+    /// For the thread of the call or of its handler.
+    private void noteReply(NodeId other, Frame reply) {
+        Peer peer = reply.body().length() >= Peer.LARGE_REPLY_BYTES ? peers.get(other) : null;
+        if (peer != null && Priority.current() == Priority.FOREGROUND) {
+            peer.noteLargeReply();
+        }
+    }
+
     private void addStranger(Channel channel) {
         strangers.add(channel);
         Channel oldest = strangers.size() > strangersMax ? strangers.poll() : null;
@@ -290,11 +312,6 @@ public final class TcpNetwork implements Network, AutoCloseable {
             throw new IllegalStateException("attach(env) comes before the first call");
         }
         return attached;
-    }
-
-    private Frame.Hello hello(NodeId target, Priority priority) {
-        return new Frame.Hello(
-                clusterId, node.value(), target.value(), VersionRange.SUPPORTED, priority);
     }
 
     /// The sender checks: the receiver could only close the connection, which Raft and all other calls share.
@@ -329,35 +346,62 @@ public final class TcpNetwork implements Network, AutoCloseable {
         return codec.read(new ByteReader(bytes));
     }
 
+    private final class PeerHost implements Peer.Host {
+        @Override
+        public Frame.Hello hello(NodeId target, Priority priority) {
+            return new Frame.Hello(
+                    clusterId,
+                    node.value(),
+                    target.value(),
+                    VersionRange.SUPPORTED,
+                    priority,
+                    priority == Priority.FOREGROUND ? process : Frame.NO_PROCESS);
+        }
+
+        @Override
+        public @Nullable Connection openedBy(long peerProcess) {
+            for (Offered each : offered) {
+                if (each.process() == peerProcess && each.connection().isActive()) {
+                    return each.connection();
+                }
+            }
+            return null;
+        }
+
+        @Override
+        public Peer.Requests requestsFrom(NodeId sender, Priority priority) {
+            return new Dispatcher(sender, priority);
+        }
+    }
+
+    private record Admitted(NodeId from, Connection connection, Peer.Requests requests) {}
+
     /// A connection that another node opened.
     private final class Incoming extends FrameHandler {
-        /// Of the calls that are being answered, by their numbers.
-        private final Map<Long, Cancellation> answering = new ConcurrentHashMap<>();
-
-        private @Nullable NodeId from;
-        private Priority priority = Priority.FOREGROUND;
+        private @Nullable Admitted admitted;
 
         @Override
         void frame(Channel channel, Frame frame) {
-            NodeId sender = from;
-            if (sender == null) {
+            if (admitted == null) {
                 greet(channel, frame);
                 return;
             }
             switch (frame) {
-                case Frame.Call call -> answer(channel, sender, call);
-                case Frame.Message(String topic, ByteSlice callId)
-                        when topic.equals(Frame.Message.GIVEN_UP) ->
-                        giveUp(new ByteReader(callId).getVarLong());
-                case Frame.Message message -> take(sender, message);
-                case Frame.Hello _, Frame.Refused _, Frame.Reply _, Frame.Failed _ ->
-                        throw new CorruptBytes("a caller sends calls and messages only");
+                case Frame.Call call -> admitted.requests().answer(channel, call);
+                case Frame.Message message -> admitted.requests().take(message);
+                case Frame.Reply reply -> admitted.connection().answered(reply);
+                case Frame.Failed failed -> admitted.connection().failed(failed);
+                case Frame.Hello _, Frame.Refused _ ->
+                        throw new CorruptBytes("a connection has only one greeting");
             }
         }
 
         @Override
         void closed(String reason) {
-            log.debug("connection ended from={} reason=\"{}\"", from, reason);
+            log.debug(
+                    "connection ended from={} reason=\"{}\"",
+                    admitted == null ? null : admitted.from(),
+                    reason);
         }
 
         private void greet(Channel channel, Frame frame) {
@@ -373,9 +417,24 @@ public final class TcpNetwork implements Network, AutoCloseable {
                         "%s expects n%d here, but this is %s; check --peers"
                                 .formatted(sender(hello), hello.target(), node));
             } else {
-                from = hello.node() == Frame.GUEST ? node : new NodeId(hello.node());
-                priority = hello.priority();
-                strangers.remove(channel);
+                admit(channel, hello);
+            }
+        }
+
+        private void admit(Channel channel, Frame.Hello hello) {
+            NodeId from = hello.node() == Frame.GUEST ? node : new NodeId(hello.node());
+            Connection connection = new Connection(from, channel);
+            admitted = new Admitted(from, connection, new Dispatcher(from, hello.priority()));
+            strangers.remove(channel);
+            if (hello.process() == Frame.NO_PROCESS) {
+                return;
+            }
+            if (from.value() < node.value()) {
+                Offered offer = new Offered(hello.process(), connection);
+                offered.addFirst(offer);
+                channel.closeFuture().addListener(_ -> offered.remove(offer));
+            } else {
+                connection.send(host.hello(from, hello.priority()));
             }
         }
 
@@ -396,8 +455,23 @@ public final class TcpNetwork implements Network, AutoCloseable {
             logRefusal(channel, reason);
             Outbox.of(channel).sendLast(new Frame.Refused(reason));
         }
+    }
 
-        private void answer(Channel channel, NodeId sender, Frame.Call call) {
+    /// Passes the calls and messages of one connection to their handlers.
+    private final class Dispatcher implements Peer.Requests {
+        private final NodeId sender;
+        private final Priority priority;
+
+        /// Of the calls that are being answered, by their numbers.
+        private final Map<Long, Cancellation> answering = new ConcurrentHashMap<>();
+
+        Dispatcher(NodeId sender, Priority priority) {
+            this.sender = sender;
+            this.priority = priority;
+        }
+
+        @Override
+        public void answer(Channel channel, Frame.Call call) {
             Served<?, ?> target = served.get(call.service());
             if (target == null) {
                 Outbox.of(channel)
@@ -410,14 +484,15 @@ public final class TcpNetwork implements Network, AutoCloseable {
             answering.put(call.id(), cancellation);
             Runnable handling =
                     () -> {
-                        Frame reply = cancellation.call(env(), () -> reply(target, sender, call));
+                        Frame reply = cancellation.call(env(), () -> reply(target, call));
                         answering.remove(call.id());
+                        noteReply(sender, reply);
                         Outbox.of(channel).send(reply);
                     };
             priority.start(env().tasks(), call.service(), handling);
         }
 
-        private Frame reply(Served<?, ?> target, NodeId sender, Frame.Call call) {
+        private Frame reply(Served<?, ?> target, Frame.Call call) {
             try {
                 RoundTrips waited = new RoundTrips();
                 ByteSlice reply = waited.call(() -> target.answer(sender, call.request()));
@@ -439,7 +514,12 @@ public final class TcpNetwork implements Network, AutoCloseable {
             }
         }
 
-        private void take(NodeId sender, Frame.Message message) {
+        @Override
+        public void take(Frame.Message message) {
+            if (message.topic().equals(Frame.Message.GIVEN_UP)) {
+                giveUp(new ByteReader(message.message()).getVarLong());
+                return;
+            }
             Listened<?> target = listened.get(message.topic());
             if (target != null) {
                 env().tasks()

@@ -121,6 +121,74 @@ final class TcpNetworkTest {
         }
     }
 
+    @Test
+    void callsGoBothWaysOverTheSharedConnection() {
+        TcpNetwork higher = open(CALLED, CLUSTER, Map.of());
+        TcpNetwork lower = open(CALLER, CLUSTER, Map.of(CALLED, at(higher)));
+        higher.setPeers(Map.of(CALLER, at(lower)));
+        higher.serve(Echo.SERVICE, (from, request) -> request + from.value());
+        lower.serve(Echo.SERVICE, (from, request) -> request + from.value());
+        for (int round = 0; round < 3; round++) {
+            assertThat(call(lower)).isEqualTo(new CallResult.Answered<>(8L));
+            assertThat(higher.call(CALLER, Echo.SERVICE, 7L, PATIENCE_NANOS))
+                    .isEqualTo(new CallResult.Answered<>(9L));
+        }
+
+        Promise<Long> late = new Promise<>();
+        // This closes only the connection that the lower node has opened.
+        lower.serve(
+                Echo.SERVICE,
+                (_, request) -> {
+                    lower.setPeers(Map.of());
+                    return late.await();
+                });
+        assertThat(higher.call(CALLER, Echo.SERVICE, 7L, PATIENCE_NANOS))
+                .isEqualTo(new CallResult.NoAnswer<>("connection to n1 broke"));
+        late.complete(0L);
+
+        lower.serve(Echo.SERVICE, (_, request) -> request);
+        assertThat(higher.call(CALLER, Echo.SERVICE, 7L, PATIENCE_NANOS))
+                .isEqualTo(new CallResult.Answered<>(7L));
+    }
+
+    @Test
+    void afterALargeReplyEachNodeUsesItsOwnConnection() {
+        TcpNetwork higher = open(CALLED, CLUSTER, Map.of());
+        TcpNetwork lower = open(CALLER, CLUSTER, Map.of(CALLED, at(higher)));
+        higher.setPeers(Map.of(CALLER, at(lower)));
+        var blobs = new Network.Service<>("blobs", Echo.LONGS, Codecs.of(ByteSlice.class));
+        higher.serve(blobs, (_, _) -> ByteSlice.wrap(new byte[Peer.LARGE_REPLY_BYTES]));
+        assertThat(higher.call(CALLER, Echo.SERVICE, 7L, PATIENCE_NANOS).toString())
+                .contains("does not serve");
+        assertThat(lower.call(CALLED, blobs, 0L, PATIENCE_NANOS))
+                .isInstanceOf(CallResult.Answered.class);
+
+        lower.serve(
+                Echo.SERVICE,
+                (_, request) -> {
+                    lower.setPeers(Map.of());
+                    return request;
+                });
+
+        assertThat(higher.call(CALLER, Echo.SERVICE, 7L, PATIENCE_NANOS))
+                .isEqualTo(new CallResult.Answered<>(7L));
+    }
+
+    @Test
+    void aStaleCopyOfANodeGetsNoneOfItsCalls() {
+        TcpNetwork higher = open(CALLED, CLUSTER, Map.of());
+        TcpNetwork lower = open(CALLER, CLUSTER, Map.of(CALLED, at(higher)));
+        TcpNetwork copy = open(CALLER, CLUSTER, Map.of(CALLED, at(higher)));
+        higher.setPeers(Map.of(CALLER, at(lower)));
+        higher.serve(Echo.SERVICE, (_, request) -> request);
+        lower.serve(Echo.SERVICE, (_, request) -> request);
+        for (TcpNetwork caller : List.of(lower, copy, copy)) {
+            assertThat(call(caller)).isEqualTo(new CallResult.Answered<>(7L));
+            assertThat(higher.call(CALLER, Echo.SERVICE, 7L, PATIENCE_NANOS))
+                    .isEqualTo(new CallResult.Answered<>(7L));
+        }
+    }
+
     private static Frame read(Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         return Frame.read(ByteSlice.wrap(in.readNBytes(in.readInt())));
@@ -329,6 +397,7 @@ final class TcpNetworkTest {
         }
         if (newest > 3) {
             out.putByte(0);
+            out.putLong(Frame.NO_PROCESS);
             out.putString("a field of a later release");
         }
         out.setInt(0, out.length() - 4);
