@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 
 /// The metrics of one node, in a Prometheus registry of its own.
 ///
@@ -29,6 +30,7 @@ public final class Metrics {
     private final Map<String, LongAdder> counters = new ConcurrentHashMap<>();
     private final Map<String, LongSupplier> gauges = new ConcurrentHashMap<>();
     private final Map<String, Latency> latencies = new ConcurrentHashMap<>();
+    private final Map<String, Map<String, LongAdder>> labelled = new ConcurrentHashMap<>();
     private final EventLog events = new EventLog();
     private volatile Slowness slowness = Slowness.NONE;
 
@@ -65,17 +67,18 @@ public final class Metrics {
 
     /// Counters of seconds, one for each value of a label, read in nanoseconds at each scrape. Only once per name.
     public void timeCounters(String name, String label, Supplier<Map<String, Long>> nanos) {
-        register(() -> {
-            CounterSnapshot.Builder family = counterFamily(name);
-            for (Map.Entry<String, Long> each : nanos.get().entrySet()) {
-                family.dataPoint(
-                        CounterDataPointSnapshot.builder()
-                                .labels(Labels.of(label, each.getKey()))
-                                .value(Unit.nanosToSeconds(each.getValue()))
-                                .build());
-            }
-            return family.build();
-        });
+        register(() -> labelledSnapshot(name, label, nanos.get(), Unit::nanosToSeconds));
+    }
+
+    /// The counters of that name by the value of a label, in a concurrent map to which the caller adds them.
+    public Map<String, LongAdder> countersBy(String name, String label) {
+        return labelled.computeIfAbsent(
+                name,
+                _ -> {
+                    Map<String, LongAdder> byValue = new ConcurrentHashMap<>();
+                    register(() -> labelledSnapshot(name, label, byValue, LongAdder::doubleValue));
+                    return byValue;
+                });
     }
 
     /// The latency histogram of that name, which ends in `_seconds`, made at its first use.
@@ -110,6 +113,19 @@ public final class Metrics {
         return counterFamily(name)
                 .dataPoint(CounterDataPointSnapshot.builder().value((double) value).build())
                 .build();
+    }
+
+    private static <T> MetricSnapshot labelledSnapshot(
+            String name, String label, Map<String, T> values, ToDoubleFunction<T> number) {
+        CounterSnapshot.Builder family = counterFamily(name);
+        for (Map.Entry<String, T> each : values.entrySet()) {
+            family.dataPoint(
+                    CounterDataPointSnapshot.builder()
+                            .labels(Labels.of(label, each.getKey()))
+                            .value(number.applyAsDouble(each.getValue()))
+                            .build());
+        }
+        return family.build();
     }
 
     /// The exposition formats add the suffix.

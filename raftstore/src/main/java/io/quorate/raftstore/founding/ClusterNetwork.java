@@ -6,6 +6,7 @@ import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Slack;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -31,6 +32,8 @@ final class ClusterNetwork implements Network {
     private final CircuitBreaker breaker;
     private final LongAdder calls;
     private final LongAdder messages;
+    private final Map<String, LongAdder> sentByService;
+    private final Map<String, LongAdder> servedByService;
     private final ConcurrentHashMap<String, Service<?, ?>> services = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, Topic<?>> topics = new ConcurrentHashMap<>();
 
@@ -41,13 +44,23 @@ final class ClusterNetwork implements Network {
         suffix = founding == 0 ? "" : "@" + Long.toString(founding, Character.MAX_RADIX);
         calls = env.metrics().counter("quorate_network_calls_total");
         messages = env.metrics().counter("quorate_network_messages_total");
+        sentByService = env.metrics().countersBy("quorate_network_sent_calls_total", "service");
+        servedByService = env.metrics().countersBy("quorate_network_served_calls_total", "service");
         breaker = new CircuitBreaker(env.clock());
         serve(PING, (_, _) -> true);
     }
 
     @Override
     public <Q, R> void serve(Service<Q, R> service, Handler<Q, R> handler) {
-        outer.serve(own(service), handler);
+        LongAdder served = counterOf(servedByService, service);
+        outer.serve(
+                own(service),
+                (from, request) -> {
+                    if (!from.equals(self)) {
+                        served.increment();
+                    }
+                    return handler.handle(from, request);
+                });
     }
 
     @Override
@@ -78,6 +91,7 @@ final class ClusterNetwork implements Network {
             NodeId to, Service<Q, R> service, Q request, long timeoutNanos) {
         if (!to.equals(self)) {
             calls.increment();
+            counterOf(sentByService, service).increment();
             RoundTrips.add(outer.isDirect() ? 0 : 1);
         }
         return outer.call(to, own(service), request, Slack.stretchFor(env, to, timeoutNanos));
@@ -94,6 +108,10 @@ final class ClusterNetwork implements Network {
             messages.increment();
         }
         outer.send(to, own(topic), message);
+    }
+
+    private static LongAdder counterOf(Map<String, LongAdder> counters, Service<?, ?> service) {
+        return counters.computeIfAbsent(service.name(), _ -> new LongAdder());
     }
 
     /// A service's name fixes its types.
