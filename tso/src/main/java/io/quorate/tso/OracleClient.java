@@ -4,13 +4,18 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.batch.SharedRounds;
+import io.quorate.tso.batch.SpareTimestamps;
 import io.quorate.tso.internal.OracleContact;
+import io.quorate.tso.oracle.LeaseGrace;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The oracle as the threads of one node see it: one request is in flight, and it fetches timestamps
 /// for everybody who came before it left. Where the oracle is on this node, each draws his own: waiting
@@ -19,21 +24,27 @@ final class OracleClient implements TimestampOracle, OracleContact {
     private static final int CALLERS_MAX = 10_000;
     private static final int STEP = 2;
 
+    private final Env env;
     private final OracleChannel channel;
+    private final LeaseGrace grace;
+    private final SpareTimestamps spares;
     private final SharedRounds<Drawn> rounds;
 
-    /// The greatest value this node was given.
+    /// The greatest value this node was given, without the spares that are left.
     private final AtomicLong last = new AtomicLong();
 
     OracleClient(Env env, OracleChannel channel) {
-        this.rounds = new SharedRounds<>(env, CALLERS_MAX, this::draw);
+        this.rounds = new SharedRounds<>(env, CALLERS_MAX, this::drawWithSpares);
+        this.env = env;
+        this.grace = new LeaseGrace(env);
+        this.spares = new SpareTimestamps(env.clock());
         this.channel = channel;
     }
 
     @Override
     public Timestamp next() {
         SharedRounds.Share<Drawn> share =
-                channel.isLedHere() ? new SharedRounds.Share<>(draw(1), 0) : rounds.join();
+                channel.isLedHere() ? new SharedRounds.Share<>(draw(1, 0), 0) : rounds.join();
         if (share == null) {
             throw Cancellation.error();
         }
@@ -54,7 +65,64 @@ final class OracleClient implements TimestampOracle, OracleContact {
         return channel.answeredLately();
     }
 
-    private Drawn draw(int count) {
+    @Override
+    public Timestamp leaseTime() {
+        Timestamp trusted = grace.trustedTime();
+        return trusted != null ? trusted : next();
+    }
+
+    @Override
+    public Consumer<Timestamp> beginRequest() {
+        return grace.beginRequest();
+    }
+
+    @Override
+    public @Nullable Timestamp takeSpare() {
+        if (!usesSpares()) {
+            return null;
+        }
+        spares.discardUpTo(lastSeen());
+        Timestamp spare = spares.take();
+        if (spare != null) {
+            last.accumulateAndGet(spare.value(), Math::max);
+        }
+        return spare;
+    }
+
+    @Override
+    public @Nullable Timestamp oldestSpare() {
+        return spares.peek();
+    }
+
+    @Override
+    public boolean expectSpare() {
+        return usesSpares() && spares.expect();
+    }
+
+    @Override
+    public void discardSparesUpTo(Timestamp timestamp) {
+        spares.discardUpTo(timestamp);
+    }
+
+    /// A spare must expire within the grace of schema leases, since its transaction hears of no later time.
+    private boolean usesSpares() {
+        return !channel.isLedHere() && ClusterFeature.LONG_LEASE_GRACE.isActive(env);
+    }
+
+    private Drawn drawWithSpares(int callers) {
+        long askedNanos = env.clock().bootNanos();
+        int spareCount = spares.nextCount();
+        Drawn drawn = draw(callers, spareCount);
+        if (drawn instanceof Drawn.Range(long first)) {
+            spares.refill(
+                    new Timestamp(first + (long) STEP * (callers - 1)), spareCount, askedNanos);
+        }
+        return drawn;
+    }
+
+    private Drawn draw(int callers, int spareCount) {
+        int count = callers + spareCount;
+        Consumer<Timestamp> answered = grace.beginRequest();
         long before = last.get();
         TsoReply reply;
         try {
@@ -68,7 +136,8 @@ final class OracleClient implements TimestampOracle, OracleContact {
         Check.that(range.count() == count, "as many timestamps as asked for");
         Check.that((first & 1) == 0, "the oracle hands out even values, not %s", first);
         Check.that(first > before, "timestamps grow, but %s follows %s", first, before);
-        last.accumulateAndGet(first + (long) STEP * (count - 1), Math::max);
+        last.accumulateAndGet(first + (long) STEP * (callers - 1), Math::max);
+        answered.accept(range.first());
         return new Drawn.Range(first);
     }
 

@@ -12,7 +12,6 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.TransactionManager.Outcome;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
@@ -68,13 +67,18 @@ final class Leaves implements LeafTransactions {
     }
 
     @Override
+    public boolean expectSpareStart() {
+        return services.contact().expectSpare();
+    }
+
+    @Override
     public Leaf beginLeaf(ByteSlice seed) {
         return new LeafTransaction(services, Seed.decode(seed));
     }
 
     @Override
     public @Nullable Receipt openReceipt(ByteSlice prefix) {
-        if (!OracleContact.isInTouch(services.oracle())) {
+        if (!services.contact().answeredLately()) {
             return null;
         }
         Receipt receipt = slots.take(prefix);
@@ -116,6 +120,10 @@ final class Leaves implements LeafTransactions {
     public void closeReceipt(Receipt receipt, @Nullable Timestamp unused) {
         releaseHold(receipt);
         slots.giveBack(receipt, unused);
+        if (unused != null) {
+            // The statement's rows carry this timestamp as their start.
+            services.contact().discardSparesUpTo(unused);
+        }
     }
 
     private void releaseHold(Receipt receipt) {

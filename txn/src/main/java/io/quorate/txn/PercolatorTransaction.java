@@ -222,6 +222,16 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public void acceptSpareStart() {
+        lifetime.acceptSpareStart();
+    }
+
+    @Override
+    public boolean hasSpareStart() {
+        return lifetime.hasSpareStart();
+    }
+
+    @Override
     public void dependOn(Timestamp commit) {
         Timestamp started = startedAt();
         if (started != null && commit.isAfter(started)) {

@@ -282,7 +282,9 @@ final class StatementLocks {
         Timestamp read = view.timestampIfChosen();
         Timestamp least =
                 read == null
-                        ? Timestamp.max(lifetime.start(), parts.services().oracle().lastSeen())
+                        ? Timestamp.max(
+                                lifetime.startWithoutSnapshot(),
+                                parts.services().oracle().lastSeen())
                         : read;
         ByteSlice value = locks.takeNewest(key, new HeldLock(mode, least));
         parts.snapshots().countKeyRead();

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Demotion;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -12,7 +13,6 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.buffer.MutationBuffer;
@@ -24,6 +24,7 @@ import io.quorate.txn.commit.CommitPlan;
 import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.lock.TransactionAge;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,9 @@ final class TransactionEnd {
             throw unsent;
         }
         lifetime.end();
+        // A leaf may have drawn the start. Rows without a primary key are stored in the order of
+        // starts.
+        services.contact().discardSparesUpTo(plan.start());
         try {
             return switch (outcome) {
                 case CommitOutcome.Committed(Timestamp commit) -> {
@@ -180,7 +184,7 @@ final class TransactionEnd {
                 needsFresh && !regionDraws
                         ? Timestamp.max(services.oracle().next(), latestObserved())
                         : latestObserved(),
-                regionDraws,
+                regionDraws ? drawingKey(written.keys(), primary) : null,
                 held != null,
                 options.autocommit() || options.lockMode() == LockMode.OPTIMISTIC,
                 batchLimit(written),
@@ -208,10 +212,18 @@ final class TransactionEnd {
         return snapshots.isAheadOfOracle() || (!options.autocommit() && receipt == null);
     }
 
-    /// The primary's region is usually led where the oracle is, and then draws without a round trip.
+    /// Chooses the region that draws the commit's fresh timestamp: if possible one on the oracle's node, which needs no call for
+    /// that. Any may draw, because an async commit takes the latest timestamp of all its regions.
+    private ByteSlice drawingKey(List<ByteSlice> keys, ByteSlice primary) {
+        NodeId oracle = services.oracleLeader().node();
+        return oracle == null || keys.size() > CommitPlan.ASYNC_KEYS_MAX
+                ? primary
+                : Objects.requireNonNullElse(services.calls().firstLedBy(oracle, keys), primary);
+    }
+
     private boolean mayRegionDraw() {
         return !services.env().node().equals(services.oracleLeader().node())
-                && OracleContact.isInTouch(services.oracle())
+                && services.contact().answeredLately()
                 && services.env().allows(Shortcut.REGION_DRAWS);
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.txn;
 
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
@@ -23,6 +24,9 @@ final class TransactionLifetime {
     /// A snapshot other than the start.
     private @Nullable Timestamp imported;
 
+    private boolean acceptsSpare;
+    private boolean hasSpareStart;
+
     TransactionLifetime(Services services, boolean readOnly) {
         this.services = services;
         this.readOnly = readOnly;
@@ -41,6 +45,28 @@ final class TransactionLifetime {
         }
         checkRunning();
         return startAt(services.oracle().next());
+    }
+
+    /// See [io.quorate.txn.internal.InternalTransaction#acceptSpareStart].
+    void acceptSpareStart() {
+        acceptsSpare = true;
+    }
+
+    /// As [#start], for a caller that needs only a name for the transaction. A spare timestamp will do for that.
+    Timestamp startWithoutSnapshot() {
+        if (age == null && acceptsSpare && services.env().allows(Shortcut.SPARE_START)) {
+            checkRunning();
+            Timestamp spare = services.contact().takeSpare();
+            if (spare != null) {
+                hasSpareStart = true;
+                startAt(spare);
+            }
+        }
+        return start();
+    }
+
+    boolean hasSpareStart() {
+        return hasSpareStart;
     }
 
     TransactionAge startAt(Timestamp start) {

@@ -8,6 +8,7 @@ import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.DetectorHost;
 import io.quorate.txn.api.GarbageCollection;
 import io.quorate.txn.api.GarbageConfig;
@@ -86,7 +87,7 @@ public final class Transactions implements InternalTransactionManager {
                         keepAlive,
                         holders,
                         new Committer(calls, resolver, detector, oracle, keepAlive, holders),
-                        new RunningTransactions(env),
+                        new RunningTransactions(env, OracleContact.of(oracle)),
                         memory,
                         faults,
                         detectorHost);

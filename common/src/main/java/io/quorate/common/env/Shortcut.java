@@ -26,5 +26,7 @@ public enum Shortcut {
     /// The gateway indexes or rewrites a small table by itself, without tasks.
     LOCAL_BUILD,
     /// A READ COMMITTED statement reads at the last timestamp that its node has seen.
-    RECENT_SNAPSHOT
+    RECENT_SNAPSHOT,
+    /// A READ COMMITTED transaction that begins with the lock of one row takes a spare timestamp as its start.
+    SPARE_START
 }

@@ -20,6 +20,7 @@ public enum ClusterFeature {
     WRITER_IDS(5, "a transaction id other than the start"),
     CHECKED_MODIFIERS(5, "a record that the types of a table have been checked"),
     CONVERTED_ROOTS(5, "a conversion of partitions that are published as one table"),
+    LONG_LEASE_GRACE(5, "a schema lease with a grace of a second"),
     ;
 
     private final int since;

@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// What the cluster knows about itself, kept in the oracle's Raft group. Calls block, and throw
 /// CANNOT_CONNECT_NOW when the group has no leader for too long.
 public interface ClusterMeta {
-    /// A schema lease that ends by time counts as ended only this long, in real time, after a later timestamp was handed out.
-    /// So its node may rely on it for a moment after drawing an earlier one.
+    /// A schema lease that ends by time counts as ended no sooner than this long, in real time, after a later timestamp was handed out.
+    /// So its node may rely on it for a moment after drawing an earlier one. The grace is longer from cluster version 5, so a
+    /// schema change must wait until [#raiseMinimumSchemaVersion] no longer lists the lease.
     long LEASE_GRACE_NANOS = 60_000_000;
 
     /// The first of `count` ids that nobody else will ever be given. Ids start at 16384, the first
@@ -20,7 +21,7 @@ public interface ClusterMeta {
 
     /// Forbids new leases below `version` and returns the nodes that still hold one, with its end. A
     /// schema change goes on only when the list is empty: each of these nodes took a lease on
-    /// `version` or above and gave up the older one, or time passed its end.
+    /// `version` or above and gave up the older one, or its end and the grace have passed.
     List<OldLease> raiseMinimumSchemaVersion(long version);
 
     /// This node uses no version below `version` any more.

@@ -14,7 +14,7 @@ class AgedTimestampTest {
         assertThat(aged.after(first, 5_000)).isEqualTo(Timestamp.ZERO);
         assertThat(aged.after(afterJump, 5_099)).isEqualTo(Timestamp.ZERO);
         assertThat(aged.after(afterJump, 5_100)).isEqualTo(first);
-        assertThat(aged.after(Timestamp.of(1_000_001, 0), 5_199)).isEqualTo(first);
-        assertThat(aged.after(Timestamp.of(1_000_002, 0), 5_200)).isEqualTo(afterJump);
+        assertThat(aged.after(Timestamp.of(1_000_001, 0), 5_198)).isEqualTo(first);
+        assertThat(aged.after(Timestamp.of(1_000_002, 0), 5_199)).isEqualTo(afterJump);
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -15,10 +16,12 @@ import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionHeader;
+import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StaleSnapshot;
+import io.quorate.region.internal.KnownRoutes;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCaller;
 import io.quorate.region.internal.RegionTask;
@@ -78,6 +81,23 @@ public final class RegionCalls {
     /// See [RegionCaller#isLedHere].
     public boolean isLedHere(ByteSlice key) {
         return caller.isLedHere(key);
+    }
+
+    /// The first key whose region a node leads, according to the route cache; null if there is none.
+    public @Nullable ByteSlice firstLedBy(NodeId node, List<ByteSlice> keys) {
+        if (!(client instanceof KnownRoutes routes)) {
+            return null;
+        }
+        RegionLocation route = null;
+        for (ByteSlice key : keys) {
+            if (route == null || !route.region().range().contains(key)) {
+                route = routes.knownRoute(key);
+            }
+            if (route != null && node.equals(route.leader())) {
+                return key;
+            }
+        }
+        return null;
     }
 
     /// See [RegionClient#readNearby].

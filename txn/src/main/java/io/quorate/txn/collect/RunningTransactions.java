@@ -7,9 +7,11 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.internal.AgeLimit;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -32,11 +34,13 @@ public final class RunningTransactions {
     record Question() {}
 
     private final Env env;
+    private final OracleContact oracle;
     private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
     private volatile LongSupplier limitSeconds = () -> AgeLimit.DEFAULT_SECONDS;
 
-    public RunningTransactions(Env env) {
+    public RunningTransactions(Env env, OracleContact oracle) {
         this.env = env;
+        this.oracle = oracle;
         env.network().serve(SERVICE, (_, _) -> oldest());
         env.metrics().gauge("quorate_txn_running", holds::size);
         env.metrics().gauge("quorate_txn_oldest_hold_seconds", this::oldestHoldSeconds);
@@ -59,8 +63,10 @@ public final class RunningTransactions {
                         .ask(nodes, new Question()));
     }
 
+    /// A spare timestamp counts too, since it may become a start.
     private Timestamp oldest() {
-        return unexpired().map(hold -> hold.oldest).reduce(Timestamp.MAX, Timestamp::min);
+        Timestamp spare = Objects.requireNonNullElse(oracle.oldestSpare(), Timestamp.MAX);
+        return unexpired().map(hold -> hold.oldest).reduce(spare, Timestamp::min);
     }
 
     private long oldestHoldSeconds() {

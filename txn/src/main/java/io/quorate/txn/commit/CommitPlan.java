@@ -10,6 +10,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.call.BatchLimit;
 import io.quorate.txn.lock.TransactionAge;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A transaction that is to be committed.
 ///
@@ -20,7 +21,7 @@ import java.util.List;
 /// @param reads the spans to validate, in order
 /// @param snapshot at which they were read
 /// @param forUpdate the commit lies after this; not before the for-update timestamp of any lock
-/// @param regionDraws whether a computed commit must also lie after a timestamp that the primary's region draws
+/// @param drawingKey a mutated key whose region draws a timestamp that a computed commit must also follow; null if none does
 /// @param locked whether it holds pessimistic locks
 /// @param optimistic whether it has run without row locks, which makes it the victim of any deadlock
 /// @param batchLimit of its prewrites, and of the commits of its secondary keys
@@ -35,7 +36,7 @@ public record CommitPlan(
         List<KeyRange> reads,
         Timestamp snapshot,
         Timestamp forUpdate,
-        boolean regionDraws,
+        @Nullable ByteSlice drawingKey,
         boolean locked,
         boolean optimistic,
         BatchLimit batchLimit,
@@ -46,7 +47,7 @@ public record CommitPlan(
     public static final Timestamp NO_FLOOR = Timestamp.MAX;
 
     /// The primary of an async commit lists the other keys.
-    private static final int ASYNC_KEYS_MAX = 256;
+    public static final int ASYNC_KEYS_MAX = 256;
 
     private static final int ASYNC_KEY_BYTES_MAX = 4 << 10;
 

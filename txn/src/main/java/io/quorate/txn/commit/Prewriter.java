@@ -136,7 +136,10 @@ final class Prewriter {
                 listsSecondaries
                         ? plan.keys().stream().filter(key -> !key.equals(plan.primary())).toList()
                         : List.of();
-        boolean drawsTimestamp = plan.regionDraws() && (onePhase || listsSecondaries);
+        boolean drawsTimestamp =
+                (onePhase || protocol == CommitProtocol.ASYNC)
+                        && mutations.stream()
+                                .anyMatch(each -> each.key().equals(plan.drawingKey()));
         Timestamp maxCommit = plan.limit().latest();
         List<Mutation> withFloors = mutations.stream().map(this::withFloor).toList();
         return header ->

@@ -125,6 +125,15 @@ public class AdaptedTransaction
     @Override
     public void checkLocks() {}
 
+    /// The released interface always draws its start.
+    @Override
+    public void acceptSpareStart() {}
+
+    @Override
+    public boolean hasSpareStart() {
+        return false;
+    }
+
     @Override
     public boolean hasReadPastStart() {
         return readTimestamp().isAfter(start());

@@ -58,6 +58,13 @@ public interface InternalTransaction {
 
     @Nullable Timestamp startedAt();
 
+    /// Lets a READ COMMITTED transaction that begins with the lock of one row start up to 100 ms in the past, which saves a call to
+    /// the oracle. Not for a caller that takes [#start] for the present time.
+    void acceptSpareStart();
+
+    /// Whether it has started in the past in that way.
+    boolean hasSpareStart();
+
     void dependOn(Timestamp commit);
 
     /// Whether the running statement's snapshot, a lock or a write may rest on a commit after the start. Draws no timestamp.

@@ -29,6 +29,9 @@ public interface LeafTransactions {
     /// Whether a node draws timestamps without a call, as far as known here.
     boolean leadsOracle(NodeId node);
 
+    /// See [io.quorate.tso.internal.OracleContact#expectSpare].
+    boolean expectSpareStart();
+
     Leaf beginLeaf(ByteSlice seed);
 
     /// Null if this node may be cut off, and so could not learn the outcome.

@@ -21,6 +21,9 @@ public final class ReceiptSlots {
     private static final int SPARES_MAX = 256;
     private static final long SPARE_MILLIS_MAX = 30_000;
 
+    /// In a slow cluster the last timestamp seen is several slacks old. It tells a spare's age only if spares live far longer.
+    private static final int SLACKS_PER_SPARE_LIFE = 32;
+
     private final Env env;
     private final TimestampOracle oracle;
 
@@ -42,8 +45,7 @@ public final class ReceiptSlots {
 
     /// Asks the oracle only if no recent answer has left a spare timestamp.
     public Receipt take(ByteSlice prefix) {
-        // In a slow cluster the last timestamp seen may be too old to tell a spare's age.
-        Timestamp spare = Slack.nanos(env) > 0 ? null : takeSpare();
+        Timestamp spare = takeSpare();
         Timestamp start = spare == null ? oracle.next() : spare;
         ByteWriter key = new ByteWriter(prefix.length() + 2 * Integer.BYTES);
         key.putRaw(prefix);
@@ -66,6 +68,9 @@ public final class ReceiptSlots {
     }
 
     private synchronized @Nullable Timestamp takeSpare() {
+        if (Slack.millis(env) * SLACKS_PER_SPARE_LIFE > spareMillisMax) {
+            return null;
+        }
         Timestamp newest = spares.pollLast();
         if (newest != null && oracle.lastSeen().millis() - newest.millis() > spareMillisMax) {
             spares.clear();

@@ -13,6 +13,7 @@ import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.ValueBudget;
@@ -107,11 +108,35 @@ final class LockAcquisition {
 
     PessimisticLocker.Result run(List<ByteSlice> keys) {
         Aim aim = request.onNewer() == OnNewer.READ ? Aim.NEWEST : Aim.SEEN;
-        enqueue(new Part(keys, aim, request.forUpdate(), 0, 0));
+        Part all = new Part(keys, aim, request.forUpdate(), 0, 0);
+        if (waitsAtOnce(all)) {
+            open.add(all.with(aim, wait.firstSliceMillis()));
+        } else {
+            enqueue(all);
+        }
         while (!open.isEmpty()) {
             round();
         }
         return new PessimisticLocker.Result(rows, metNewer, metDeleted);
+    }
+
+    /// Whether the first request waits at the leader, because a refusal would only have it sent again. An insert first asks
+    /// whether the holder has changed the row.
+    private boolean waitsAtOnce(Part part) {
+        return part.keys().size() == 1
+                && request.inOrder()
+                && request.waitPolicy() == WaitPolicy.WAIT
+                && !request.refusesRows()
+                && aimOfWait(part) == part.aim()
+                && !resolver.expectsLeftOvers();
+    }
+
+    /// A request that the holder's commit refused would go to the end of the line each time, so a waiter asks for the newest
+    /// version if it may.
+    private Aim aimOfWait(Part part) {
+        return part.aim() == Aim.SEEN && request.onNewer() != OnNewer.FAIL && !request.refusesRows()
+                ? Aim.NEWEST
+                : part.aim();
     }
 
     /// Every lock stores the primary key, so that counts towards a batch. While there is none, any key may become it.
@@ -300,7 +325,10 @@ final class LockAcquisition {
     private void refused(Part part, KeyError error) {
         switch (error) {
             case KeyError.Locked(LockInfo lock) -> blocked(part, lock);
-            case KeyError.WaitTimeout(LockInfo lock) -> blocked(part, lock);
+            case KeyError.WaitTimeout(LockInfo lock) -> {
+                wait.noteSlice(part.waitMillis());
+                blocked(part, lock);
+            }
             case KeyError.WriteConflict(ByteSlice key, _, _) -> {
                 if (request.onNewer() == OnNewer.FAIL) {
                     throw Conflicts.newerRow(false);
@@ -344,6 +372,7 @@ final class LockAcquisition {
         }
         if (mayBeOver(lock)
                 && resolver.resolveForWrite(lock, part.keys()) instanceof Resolution.Cleared) {
+            resolver.noteCleared(lock);
             retry(part.of(part.keys()));
             return;
         }
@@ -365,13 +394,8 @@ final class LockAcquisition {
         long waitMillis = wait.nextSliceMillis(lock);
         int from = part.keys().indexOf(lock.key());
         int to = from + 1;
-        // A request that the holder's commit refused would go to the end of the line each time.
-        boolean keepsTurn =
-                part.aim() == Aim.SEEN
-                        && request.onNewer() != OnNewer.FAIL
-                        && !request.refusesRows();
         retry(part.of(to, part.keys().size()));
-        retry(part.of(from, to).with(keepsTurn ? Aim.NEWEST : part.aim(), waitMillis));
+        retry(part.of(from, to).with(aimOfWait(part), waitMillis));
         retry(part.of(0, from));
     }
 

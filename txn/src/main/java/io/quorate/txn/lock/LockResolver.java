@@ -49,6 +49,9 @@ public final class LockResolver {
     /// Locks of an ended transaction that a statement resolves at once.
     private static final int RESOLVED_MAX = 2_048;
 
+    /// For so long after a left-over lock, more are expected.
+    private static final long LEFT_OVERS_NANOS = 1_000_000_000L;
+
     private final RegionCalls calls;
     private final TimestampOracle oracle;
     private final AsyncRecovery recovery;
@@ -60,9 +63,12 @@ public final class LockResolver {
     /// The transactions whose locks are being resolved behind readers that did not wait. Guarded by `lock`.
     private final Set<Timestamp> resolvingBehind = new HashSet<>();
 
+    private volatile long leftOversUntilNanos;
+
     public LockResolver(RegionCalls calls, TimestampOracle oracle) {
         this.calls = calls;
         this.oracle = oracle;
+        this.leftOversUntilNanos = calls.env().clock().nanos();
         this.recovery = new AsyncRecovery(calls);
         this.resolvedCounter = calls.env().metrics().counter("quorate_txn_settled_locks_total");
     }
@@ -81,6 +87,18 @@ public final class LockResolver {
     /// wait for its coordinator to remove them.
     public boolean isLeftOver(LockInfo met) {
         return met.protocol() != CommitProtocol.ASYNC && decided.get(met.start()) != null;
+    }
+
+    /// Records that a lock request had to resolve a lock. An async commit leaves only a few.
+    void noteCleared(LockInfo met) {
+        if (met.protocol() != CommitProtocol.ASYNC) {
+            leftOversUntilNanos = calls.env().clock().nanos() + LEFT_OVERS_NANOS;
+        }
+    }
+
+    /// Whether a request should learn who holds its row before it waits, because it would wait in vain for a left-over lock.
+    boolean expectsLeftOvers() {
+        return calls.env().clock().nanos() - leftOversUntilNanos < 0;
     }
 
     /// What became of a transaction; decides it where that is possible. Throws if that cannot be learned.

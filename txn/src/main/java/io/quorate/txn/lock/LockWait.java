@@ -69,7 +69,7 @@ public final class LockWait implements AutoCloseable {
     }
 
     /// Whether the holder's primary should be asked before waiting. That takes a timestamp and the primary's latch, and
-    /// on a contended row only tells that the holder lives.
+    /// on a contended row only tells that the holder lives. It is always asked before the wait times out.
     ///
     /// @param nowMillis about the oracle's time
     public boolean suspects(LockInfo lock, long nowMillis) {
@@ -78,11 +78,34 @@ public final class LockWait implements AutoCloseable {
             holder = lock.start();
             holderSinceNanos = now;
         }
-        return now - holderSinceNanos >= TRUST_NANOS || isExpired(lock, nowMillis);
+        return now - holderSinceNanos >= TRUST_NANOS
+                || isExpired(lock, nowMillis)
+                || hasTimedOut(now);
     }
 
     static boolean isExpired(LockInfo lock, long nowMillis) {
         return nowMillis - lock.start().millis() >= lock.ttlMillis();
+    }
+
+    private boolean hasTimedOut(long nowNanos) {
+        return started
+                && timeoutMillis > 0
+                && (nowNanos - startedNanos) / NANOS_PER_MILLI >= timeoutMillis;
+    }
+
+    /// How many milliseconds a request may wait before any holder is known. It is 0 where a deadlock is likely, since the detector
+    /// must then be told first.
+    long firstSliceMillis() {
+        return isEager() ? 0 : withinTimeout(FIRST_SLICE_MILLIS + slackMillis(0), 0);
+    }
+
+    /// Records that a slice has ended without the lock. If it was the first, the wait began with it, and not with the search for
+    /// the region's leader.
+    void noteSlice(long millis) {
+        if (!started) {
+            started = true;
+            startedNanos = env.clock().nanos() - millis * NANOS_PER_MILLI;
+        }
     }
 
     /// How many milliseconds to wait for `lock` now. Throws DEADLOCK_DETECTED if this transaction has to
@@ -92,20 +115,17 @@ public final class LockWait implements AutoCloseable {
             throw Cancellation.error();
         }
         long now = env.clock().nanos();
-        boolean isEager = holdsLocks && detector.hasRecentDeadlock();
+        boolean isEager = isEager();
         boolean isFirst = !started;
         if (isFirst) {
             started = true;
             startedNanos = now;
         }
         long waitedMillis = (now - startedNanos) / NANOS_PER_MILLI;
-        if (timeoutMillis > 0 && waitedMillis >= timeoutMillis) {
+        if (hasTimedOut(now)) {
             throw notAvailable(lock, "lock_timeout (" + timeoutMillis + " ms) passed");
         }
-        // A waiter is out of the queue between slices, so a slice has to outlast a slow commit.
-        // Later slices also outlast the next holder's lock, or newcomers could always overtake.
-        long slack = Slack.millis(env);
-        long slackMillis = Math.clamp(2 * waitedMillis, 2 * slack, 4 * slack);
+        long slackMillis = slackMillis(waitedMillis);
         if (isEager || !isFirst) {
             registered = true;
             List<Timestamp> circle =
@@ -120,7 +140,21 @@ public final class LockWait implements AutoCloseable {
                 isEager
                         ? Math.clamp(waitedMillis / 2, EAGER_SLICE_MILLIS, SLICE_MILLIS_MAX)
                         : Math.clamp(waitedMillis, FIRST_SLICE_MILLIS, SLICE_MILLIS_MAX);
-        sliceMillis += slackMillis;
+        return withinTimeout(sliceMillis + slackMillis, waitedMillis);
+    }
+
+    private boolean isEager() {
+        return holdsLocks && detector.hasRecentDeadlock();
+    }
+
+    /// A waiter is out of the queue between slices, so a slice has to outlast a slow commit. Later slices also outlast the next
+    /// holder's lock, or newcomers could always overtake.
+    private long slackMillis(long waitedMillis) {
+        long slack = Slack.millis(env);
+        return Math.clamp(2 * waitedMillis, 2 * slack, 4 * slack);
+    }
+
+    private long withinTimeout(long sliceMillis, long waitedMillis) {
         return timeoutMillis == 0
                 ? sliceMillis
                 : Math.max(1, Math.min(sliceMillis, timeoutMillis - waitedMillis));

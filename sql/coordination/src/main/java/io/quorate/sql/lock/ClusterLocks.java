@@ -20,6 +20,7 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.LockAuthority;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.WaitGraph;
 import io.quorate.txn.api.WaitGraph.Blocker;
 import io.quorate.txn.api.WaitGraph.Waiter;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -83,7 +85,7 @@ public final class ClusterLocks {
     private Part newPart(LockSpace space) {
         return new Part(
                 new LockHost(space, env, authority, node -> wake(node, space)),
-                new LockClient(env, space, this::send));
+                new LockClient(env, space, this::report));
     }
 
     /// Makes sure that the last timestamp this node has seen is after the leases of all who held its locks before.
@@ -225,6 +227,16 @@ public final class ClusterLocks {
 
     private LockHost host(LockSpace space) {
         return (space == LockSpace.TABLES ? tables : advisory).host();
+    }
+
+    /// Sends a report. The time in its answer also confirms the schema lease, so point reads on an idle node need no timestamp.
+    private Reply report(LockSync sync) {
+        Consumer<Timestamp> answered = OracleContact.of(oracle).beginRequest();
+        Reply reply = send(sync);
+        if (reply instanceof Reply.Renewed renewed) {
+            answered.accept(renewed.now());
+        }
+        return reply;
     }
 
     private Reply send(LockSync sync) {

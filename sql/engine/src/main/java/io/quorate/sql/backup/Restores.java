@@ -255,12 +255,7 @@ final class Restores {
     /// Nodes poll the catalog. One that does not loses its lease.
     private void awaitCatalogEverywhere() {
         long version = own.call(store::version);
-        while (true) {
-            List<ClusterMeta.OldLease> old = meta.raiseMinimumSchemaVersion(version);
-            Timestamp now = oracle.next();
-            if (old.stream().noneMatch(lease -> lease.until().isAfter(now))) {
-                return;
-            }
+        while (!meta.raiseMinimumSchemaVersion(version).isEmpty()) {
             pause();
         }
     }

@@ -150,7 +150,6 @@ public final class SqlSession
                         forwarding,
                         parts.statements(),
                         parts.functions().sequences(),
-                        services.schemas().leases(),
                         cursors::hasAtMostOne,
                         cursors.moves()::isWatched);
         transactions.completion().addListener(forwarder);

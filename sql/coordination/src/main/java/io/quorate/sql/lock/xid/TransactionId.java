@@ -123,7 +123,7 @@ public final class TransactionId {
     /// Above READ COMMITTED a transaction can neither read nor replace a version from after its start.
     private boolean isStartCurrent(InternalTransaction transaction, Isolation isolation) {
         return isolation != Isolation.READ_COMMITTED
-                || !(isStartOld || transaction.hasReadPastStart());
+                || !(isStartOld || transaction.hasSpareStart() || transaction.hasReadPastStart());
     }
 
     private void unlist() {

@@ -12,12 +12,12 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.tso.internal.OracleContact;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -36,9 +36,6 @@ public final class SchemaLeases {
     /// How long after a renewal a lease is trusted without a timestamp to compare it with: half of its
     /// length, since a new leader of the oracle may move time ahead by 1.5 s.
     private static final long TRUSTED_NANOS = 2_000_000_000L;
-
-    /// Half of the grace, which leaves room for clocks that run at different rates.
-    private static final long CONFIRMED_NANOS = ClusterMeta.LEASE_GRACE_NANOS / 2;
 
     private static final long RENEW_BEFORE_COMMIT_MILLIS = 1_000;
     private static final int STRIPES = 16;
@@ -62,12 +59,6 @@ public final class SchemaLeases {
 
     private volatile Renewal newest = new Renewal(-1, Timestamp.ZERO, 0);
 
-    /// By the boot clock, when a timestamp was asked for that is not after the last one seen.
-    private volatile long timestampAskedNanos;
-
-    /// The last timestamp that a delegate drew for this node.
-    private final AtomicReference<Timestamp> drawnElsewhere = new AtomicReference<>(Timestamp.ZERO);
-
     private record Renewal(long version, Timestamp until, long trustedUntilNanos) {}
 
     /// A commit that may still happen at or before `limit`, under the lease on `version`.
@@ -77,7 +68,6 @@ public final class SchemaLeases {
         this.env = env;
         this.oracle = oracle;
         this.meta = meta;
-        timestampAskedNanos = env.clock().bootNanos() - CONFIRMED_NANOS;
     }
 
     public @Nullable Catalog current() {
@@ -189,32 +179,10 @@ public final class SchemaLeases {
     }
 
     /// Whether the catalog is the current one and leased at this moment, for a read that had no timestamp. Asks the oracle
-    /// only if that was not done within the lease's grace.
+    /// only if that has not answered within the lease's grace.
     public boolean isLeasedNow(Catalog catalog) {
-        long now = env.clock().bootNanos();
-        if (now - timestampAskedNanos >= CONFIRMED_NANOS) {
-            oracle.next();
-            timestampAskedNanos = now;
-        }
-        return catalog == current
-                && isLeased(catalog)
-                && !Check.present(drawnElsewhere.get(), "it starts at zero")
-                        .isAfter(newest.until());
-    }
-
-    /// Whether [#isLeasedNow] will not have to ask the oracle after a read that starts now and takes the usual time.
-    public boolean wasConfirmedLately() {
-        return env.clock().bootNanos() - timestampAskedNanos < CONFIRMED_NANOS / 2;
-    }
-
-    /// Spares [#isLeasedNow] its question.
-    ///
-    /// @param askedNanos by the boot clock, before another node drew the timestamp
-    public void confirmWith(Timestamp drawn, long askedNanos) {
-        drawnElsewhere.accumulateAndGet(drawn, Timestamp::max);
-        if (askedNanos - timestampAskedNanos > 0) {
-            timestampAskedNanos = askedNanos;
-        }
+        Timestamp time = OracleContact.of(oracle).leaseTime();
+        return !time.isAfter(newest.until()) && catalog == current && isLeased(catalog);
     }
 
     /// The last timestamp at which a transaction with this pin may commit; zero if no lease covers it.

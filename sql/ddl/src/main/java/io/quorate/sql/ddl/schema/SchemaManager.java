@@ -211,11 +211,6 @@ public final class SchemaManager {
         Backoff backoff = new Backoff(env, POLL_NANOS_MIN, POLL_NANOS_MAX);
         List<OldLease> old = meta.raiseMinimumSchemaVersion(version);
         while (!old.isEmpty()) {
-            Timestamp now = oracle.next();
-            if (old.stream().noneMatch(lease -> lease.until().isAfter(now))) {
-                env.tasks().sleepNanos(ClusterMeta.LEASE_GRACE_NANOS);
-                return;
-            }
             if (backoff.spentNanos() > timeoutNanos) {
                 List<String> nodes =
                         old.stream()

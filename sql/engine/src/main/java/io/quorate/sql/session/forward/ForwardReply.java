@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// @param sequences after those statements, with the values that the next one drew
 /// @param used the sequence values that those statements used
 /// @param hiddenRows the next number for a row without a primary key; 0 if they numbered none
-/// @param timestamp of a leaf, the last that its node drew; of a whole transaction, a spare one; zero for none
+/// @param timestamp of a leaf, the last that its node drew, which only release 0.4.0 reads; of a whole transaction, a spare one;
+///     zero for none
 /// @param isMisplaced whether the routines of the first statement used keys that the node does not lead
 /// @param tableLocks those that the statements of a leaf took; null if its root is to keep all that it took for them
 /// @param correction of the request's route; null if that is right

@@ -8,7 +8,6 @@ import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Forwardability;
@@ -90,7 +89,6 @@ public final class Forwarder implements TransactionListener {
     private final SessionChannels channels;
     private final RowStatements statements;
     private final SessionSequences sequences;
-    private final SchemaLeases leases;
 
     private final BooleanSupplier hasOnePortal;
     private final BooleanSupplier hasUpdatableCursor;
@@ -136,13 +134,11 @@ public final class Forwarder implements TransactionListener {
             ForwardingNode node,
             RowStatements statements,
             SessionSequences sequences,
-            SchemaLeases leases,
             BooleanSupplier hasOnePortal,
             BooleanSupplier hasUpdatableCursor) {
         this.node = node;
         this.statements = statements;
         this.sequences = sequences;
-        this.leases = leases;
 
         this.hasOnePortal = hasOnePortal;
         this.hasUpdatableCursor = hasUpdatableCursor;
@@ -155,7 +151,7 @@ public final class Forwarder implements TransactionListener {
         router = new Router(session.transactions(), node.env());
         requests = new Requests(session);
         wholes = new WholeForwarder(node, session, sequences, requests);
-        leaves = new LeafForwarder(node, session, sequences, leases, requests);
+        leaves = new LeafForwarder(node, session, sequences, requests);
     }
 
     public void setPipeline(Pipeline following) {
@@ -315,7 +311,8 @@ public final class Forwarder implements TransactionListener {
             statement.noteIf(located.nested().ranStatements(), Fact.ROUTINES_RUN_STATEMENTS);
             statement.noteIf(located.nested().writes(), Fact.ROUTINES_WRITE);
             statement.noteIf(
-                    !hasTimestamp(located.plan()) && node.leaves().leadsOracle(home.node()),
+                    node.leaves().leadsOracle(home.node())
+                            && needsTimestamp(statement, located.plan()),
                     Fact.NEEDS_TIMESTAMP_FROM_LEADER);
             statement.noteIf(
                     statement.has(Fact.STANDS_ALONE) && !canDelegateCommit(),
@@ -354,12 +351,20 @@ public final class Forwarder implements TransactionListener {
                 : Collections.emptyIterator();
     }
 
-    /// Whether a statement on one key could run here without a call to the oracle.
-    private boolean hasTimestamp(CompiledPlan plan) {
+    /// Whether a statement on one key would need a call to the oracle for itself alone, if it ran here.
+    private boolean needsTimestamp(RowStatement statement, CompiledPlan plan) {
         InternalTransaction open = active.current();
-        return plan.isPointQuery() && starter.mayReadNewest()
-                ? leases.wasConfirmedLately()
-                : open != null && open.startedAt() != null;
+        if (open != null && open.startedAt() != null) {
+            return false;
+        }
+        if (plan.isPointQuery()) {
+            return !starter.mayReadNewest();
+        }
+        boolean takesSpare =
+                (plan.forwardability().isSingleRequest() || plan.pointLock() != null)
+                        && !plan.forwardability().isPlainInsert()
+                        && !statement.has(Fact.STANDS_ALONE);
+        return !(takesSpare && node.leaves().expectSpareStart());
     }
 
     /// Notes the tables that the routines of the last statement used, and their keys unless those were where they were expected.

@@ -10,8 +10,6 @@ import io.quorate.common.env.RoundTrips;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.lease.SchemaLeases;
-import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.plan.explain.PlanReport;
@@ -55,19 +53,16 @@ final class LeafForwarder {
     private final CapturedChanges captured;
     private final WriterId writerId;
     private final SessionSequences sequences;
-    private final SchemaLeases leases;
     private final Requests requests;
 
     LeafForwarder(
             ForwardingNode node,
             SessionScope session,
             SessionSequences sequences,
-            SchemaLeases leases,
             Requests requests) {
         this.node = node;
         this.session = session;
         this.sequences = sequences;
-        this.leases = leases;
         this.requests = requests;
         active = session.transactions().active();
         starter = session.transactions().starter();
@@ -92,9 +87,6 @@ final class LeafForwarder {
                             active.hiddenRows(),
                             explain,
                             home);
-            CompiledPlan first = statements.getFirst().plan();
-            boolean hadStart = root.startedAt() != null;
-            long askedNanos = node.env().clock().bootNanos();
             CallResult<ForwardReply> called =
                     sharesLocks(root, statements)
                             ? callForLocks(home, request, fork)
@@ -113,11 +105,6 @@ final class LeafForwarder {
                 return List.of();
             }
             sequences.continueFrom(reply.sequences(), schema);
-            // In both cases the leaf has drawn a timestamp since the call began.
-            boolean drewStart = !hadStart && root.startedAt() != null;
-            if ((drewStart || first.isPointQuery()) && starter.mayReadNewest()) {
-                leases.confirmWith(reply.timestamp(), askedNanos);
-            }
             List<ForwardedResult> results = new ArrayList<>(reply.results().size());
             for (ForwardReply.Result result : reply.results()) {
                 results.add(accept(statements.get(results.size()), result, home.node(), schema));

@@ -54,7 +54,8 @@ public final class CatalogCalls {
             case "obj_description" ->
                     "pg_largeobject".equals(arguments[arguments.length - 1])
                                     && arguments[0] instanceof Long oid
-                            ? LargeObjectFamily.commentOf(transaction, schema, oid)
+                            ? LargeObjectFamily.commentOf(
+                                    withFreshSnapshot(transaction), schema, oid)
                             : overCatalog(function, arguments, schema);
             case "pg_current_wal_lsn" -> services.changeLog().current();
             case "pg_logical_emit_message" -> slots.emit(arguments);
@@ -148,21 +149,28 @@ public final class CatalogCalls {
                 .call(function, arguments, schema, searchPath, session.format());
     }
 
-    private XidSnapshot currentSnapshot(InternalTransaction transaction) {
-        // As for a nested query, a plain INSERT must give up a snapshot that is only recent.
+    /// As for a nested query, a plain INSERT must give up a snapshot that is only recent.
+    private static InternalTransaction withFreshSnapshot(InternalTransaction transaction) {
         transaction.nest(InternalTransaction.Nesting.SAME_VIEW).run();
-        Timestamp at = transaction.statement().readTimestamp();
+        return transaction;
+    }
+
+    private XidSnapshot currentSnapshot(InternalTransaction transaction) {
+        Timestamp at = withFreshSnapshot(transaction).statement().readTimestamp();
         List<Long> running = session.transactions().locks().id().runningAt(at);
         return new XidSnapshot(
                 running.isEmpty() ? at.value() : running.getFirst(), at.value(), running);
     }
 
-    /// Counts from the transaction's id, or from its start if it has only read.
+    /// Counts from the transaction's id, or from its start if it has only read. A spare start is too early for that.
     private long ageOf(long xid, InternalTransaction transaction) {
         Timestamp id =
                 session.transactions().active().readsPast()
                         ? transaction.statement().readTimestamp()
                         : session.transactions().writerId().ifWriter(transaction);
+        if (id == null && transaction.hasSpareStart()) {
+            id = withFreshSnapshot(transaction).statement().readTimestamp();
+        }
         return Types.xidAge(xid, Types.xid((id == null ? transaction.start() : id).value()));
     }
 
@@ -173,7 +181,7 @@ public final class CatalogCalls {
                     "cannot export a snapshot from a subtransaction");
         }
         return SnapshotNames.identifier(
-                schema.databaseOid(), transaction.statement().readTimestamp());
+                schema.databaseOid(), withFreshSnapshot(transaction).statement().readTimestamp());
     }
 
     /// What became of a transaction whose commit ended in 08007.

@@ -220,8 +220,12 @@ public final class TransactionStarter {
             return active.require();
         }
         TransactionOptions options = options(false, active.lockMode());
-        return allowFollowerReads(
-                adopt(delegated == null ? manager.begin(options) : delegated.apply(options)));
+        if (delegated != null) {
+            return allowFollowerReads(adopt(delegated.apply(options)));
+        }
+        InternalTransaction begun = manager.begin(options);
+        begun.acceptSpareStart();
+        return allowFollowerReads(adopt(begun));
     }
 
     private InternalTransaction adopt(InternalTransaction begun) {

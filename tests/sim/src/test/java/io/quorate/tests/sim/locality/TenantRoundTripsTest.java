@@ -137,9 +137,8 @@ class TenantRoundTripsTest {
                 .orElseThrow();
     }
 
-    /// The runs last longer than a confirmation of the schema lease is valid.
     @Test
-    void aForwardedStartSparesAPointQueryItsTimestamp() {
+    void aPointQueryAfterAForwardedStartNeedsNoTimestamp() {
         String operation =
                 "BEGIN; SELECT count(*) FROM products WHERE tenant = $1 AND category = 3; "
                         + "SELECT stock FROM products WHERE tenant = $1 AND id = 1; ROLLBACK";
@@ -199,7 +198,7 @@ class TenantRoundTripsTest {
         assertThat(waited.subList(3, 6)).containsOnly(3L);
     }
 
-    /// The start of the transaction takes a timestamp, and nothing else does.
+    /// The start of the transaction may take a timestamp, and nothing else does.
     @ParameterizedTest
     @ValueSource(strings = {"UPDATE", "NO KEY UPDATE", "SHARE"})
     void aLockOfOneKeyIsOneRequest(String strength) {

@@ -47,10 +47,10 @@ final class TpccCluster implements AutoCloseable {
     /// A fifth of what a node serves, as in a real cluster.
     private static final int REQUESTS_PER_SECOND_MAX = 70;
 
-    private static final int TICK_MILLIS = 100;
+    static final int TICK_MILLIS = 100;
 
     /// Caches that hold the data, and few flushes.
-    private static final RegionStoreOptions STORES =
+    static final RegionStoreOptions STORES =
             new RegionStoreOptions(
                     5_000_000_000L, 10_000_000_000L, 4 << 20, 1_000, 32 << 20, 256, 32 << 20);
 

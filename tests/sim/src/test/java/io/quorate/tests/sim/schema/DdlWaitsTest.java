@@ -172,7 +172,7 @@ class DdlWaitsTest {
     /// One of the nodes leads the oracle and the catalog's region.
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void schemaChangesGoOnWithinFiveSecondsOfANodesDeath(int dead) {
+    void schemaChangesGoOnWithinSixSecondsOfANodesDeath(int dead) {
         Scenario.Connection doomed = cluster.connect(dead);
         Scenario.Connection survivor = cluster.connect(dead % 3 + 1);
         doomed.run("BEGIN; ALTER TABLE u ADD w int; INSERT INTO t VALUES (2, 2)");
@@ -180,7 +180,7 @@ class DdlWaitsTest {
         var changes =
                 survivor.start(
                         "ALTER TABLE t ADD w int; CREATE TABLE x (id int); ALTER TABLE u ADD w text");
-        assertThat(cluster.within(Duration.ofSeconds(5), changes)).isEmpty();
+        assertThat(cluster.within(Duration.ofSeconds(6), changes)).isEmpty();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Shortcut;
 import io.quorate.sim.LinkQuality;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tso.api.Timestamp;
@@ -67,6 +68,8 @@ class PointQueryTest {
     void onlyReadCommittedDoesWithoutTheOracle() {
         assertThat(timestampsOf(100, READ)).isLessThan(30);
         assertThat(timestampsOf(100, "BEGIN; " + READ + "; " + READ + "; COMMIT")).isLessThan(60);
+        // The oracle would count unused spares too.
+        cluster.world.decline(Shortcut.SPARE_START);
         // One timestamp to start and one to commit, however many rows and index entries change.
         String update = "UPDATE t SET v = v + 1 WHERE id = ";
         assertThat(timestampsOf(50, "BEGIN; " + update + "1; " + update + "9; COMMIT"))
@@ -146,11 +149,12 @@ class PointQueryTest {
         }
     }
 
-    /// The reader's node still reaches the row, and by its own clock its schema lease has seconds left.
+    /// The reader's node still reaches the row, and by its own clock its schema lease is still valid.
     @ParameterizedTest
     @ValueSource(
             strings = {
                 READ,
+                "BEGIN; " + READ + " FOR UPDATE",
                 "SELECT sum(v) FROM t",
                 "BEGIN ISOLATION LEVEL REPEATABLE READ; " + READ,
                 "UPDATE t SET v = 0 WHERE id = 1"
@@ -167,9 +171,11 @@ class PointQueryTest {
         }
         cluster.world.network().cut(new NodeId(oracle), new NodeId(node(2)));
         cluster.world.network().cut(new NodeId(node(2)), new NodeId(oracle));
+        // It waits for the grace of a second, and not for the lease.
         assertThat(
                         cluster.within(
-                                Duration.ofMillis(700), writer.start("REVOKE ALL ON t FROM guest")))
+                                Duration.ofMillis(1_700),
+                                writer.start("REVOKE ALL ON t FROM guest")))
                 .isEmpty();
 
         Promise<String> answer = reader.start(script);
