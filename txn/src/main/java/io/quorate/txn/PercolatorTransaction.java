@@ -3,6 +3,7 @@ package io.quorate.txn;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Demotion;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
@@ -13,10 +14,15 @@ import io.quorate.txn.buffer.SpillFile;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.InternalTransaction.Nesting;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
+import io.quorate.txn.internal.ReferenceTable;
 import io.quorate.txn.lock.LockedValues;
 import io.quorate.txn.read.ReadSet;
+import io.quorate.txn.reference.ReferenceAccess;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,16 +47,19 @@ final class PercolatorTransaction implements InternalTransaction {
     private final TransactionEnd end;
     private final List<Savepoint> savepoints = new ArrayList<>(0);
 
+    /// See [#redefineReferenceTable].
+    private final Map<Long, Optional<ReferenceTable>> redefined = new TreeMap<>();
+
     /// What [#start] returns if the true start is a spare timestamp, which may precede earlier transactions of the session.
     private @Nullable Timestamp shownStart;
 
     private record Savepoint(int writes, TransactionLocks.Mark locks) {}
 
     PercolatorTransaction(Services services, TransactionOptions options) {
-        this(services, options, true);
+        this(services, options, false);
     }
 
-    private PercolatorTransaction(Services services, TransactionOptions options, boolean maySpill) {
+    private PercolatorTransaction(Services services, TransactionOptions options, boolean isLeaf) {
         ReadSet readSet =
                 options.isolation() == Isolation.SERIALIZABLE && !options.readOnly()
                         ? new ReadSet(services.memory())
@@ -60,8 +69,15 @@ final class PercolatorTransaction implements InternalTransaction {
         buffer =
                 new MutationBuffer(
                         services.memory(),
-                        maySpill ? () -> new SpillFile(services.env().disk(), start()) : null);
-        locks = new TransactionLocks(services, options, buffer, lifetime::age);
+                        isLeaf ? null : () -> new SpillFile(services.env().disk(), start()));
+        locks =
+                new TransactionLocks(
+                        services,
+                        options,
+                        buffer,
+                        lifetime::age,
+                        new ReferenceAccess(
+                                services.copies(), lifetime::startedAt, this::hasExpired, isLeaf));
         snapshots = new Snapshots(services, lifetime, readSet);
         validation = new ReadValidation(services, lifetime, snapshots, buffer, readSet);
         parts =
@@ -81,7 +97,7 @@ final class PercolatorTransaction implements InternalTransaction {
 
     /// For a [LeafTransaction]. It shares its start with its root, and so could not name a file.
     static PercolatorTransaction leaf(Services services, TransactionOptions options) {
-        return new PercolatorTransaction(services, options, false);
+        return new PercolatorTransaction(services, options, true);
     }
 
     /// One whose start and primary key another node chose.
@@ -107,9 +123,11 @@ final class PercolatorTransaction implements InternalTransaction {
         return parts;
     }
 
-    /// One that reads at a given timestamp; it draws none, and does not hold garbage collection back.
+    /// One that reads at a given timestamp; it draws none, and does not hold garbage collection back. Tasks read so on the
+    /// leaders of their rows, and need no copies.
     static PercolatorTransaction at(Timestamp snapshot, Services services) {
         PercolatorTransaction reading = new PercolatorTransaction(services, READ_ONLY);
+        reading.setReadsCopies(false);
         reading.statement().snapshotView().choose(snapshot);
         return reading;
     }
@@ -247,6 +265,11 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public void setReadsCopies(boolean allowed) {
+        snapshots.setReadsCopies(allowed);
+    }
+
+    @Override
     public void countAsRead(KeyRange range) {
         validation.countAsRead(range);
     }
@@ -325,12 +348,30 @@ final class PercolatorTransaction implements InternalTransaction {
     // Ending.
 
     @Override
+    public void redefineReferenceTable(long id, @Nullable ReferenceTable table) {
+        redefined.put(id, Optional.ofNullable(table));
+    }
+
+    @Override
     public Timestamp commit(Supplier<Timestamp> maxCommit) {
-        return end.commit(maxCommit);
+        lifetime.checkRunning();
+        try {
+            ReferenceCommit.prepare(parts, redefined);
+            return locks.references().commit(maxCommit, hasWrites(), end::commit);
+        } catch (QuorateException error) {
+            end.rollback();
+            throw error;
+        } finally {
+            locks.references().release();
+        }
     }
 
     @Override
     public void rollback() {
-        end.rollback();
+        try {
+            end.rollback();
+        } finally {
+            locks.references().release();
+        }
     }
 }

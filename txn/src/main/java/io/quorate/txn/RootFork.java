@@ -140,7 +140,7 @@ final class RootFork implements LeafTransactions.Fork {
         noteStrays(delta, delta.strays());
         boolean isAdopted = false;
         try {
-            if (isValid(delta)) {
+            if (isValid(delta) && takeShares(delta)) {
                 merge(delta);
                 isAdopted = true;
             }
@@ -168,6 +168,19 @@ final class RootFork implements LeafTransactions.Fork {
         }
         return delta.lookups().stream()
                 .allMatch(range -> buffer.isWrittenOnlyBetween(range, writesBegin, writesEnd));
+    }
+
+    /// Takes the KEY SHARE locks on reference tables that a pessimistic leaf has left to its root. False if this node cannot grant one.
+    private boolean takeShares(Delta delta) {
+        TransactionLocks locks = root.locks();
+        TransactionLocks.Mark before = locks.mark();
+        if (!root.isPessimistic()
+                || delta.noted().stream()
+                        .allMatch(entry -> locks.tryShare(entry.key(), entry.lock().since()))) {
+            return true;
+        }
+        locks.releaseSince(before);
+        return false;
     }
 
     private boolean isSeeded(ByteSlice lockedKey) {

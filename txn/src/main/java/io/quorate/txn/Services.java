@@ -13,6 +13,7 @@ import io.quorate.txn.lock.KeepAlive;
 import io.quorate.txn.lock.LockHolders;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.PessimisticLocker;
+import io.quorate.txn.reference.ReferenceCopies;
 
 /// What the transactions of a node share.
 record Services(
@@ -24,6 +25,7 @@ record Services(
         KeepAlive keepAlive,
         LockHolders holders,
         Committer committer,
+        ReferenceCopies copies,
         RunningTransactions running,
         WriteMemory memory,
         TxnFaults faults,

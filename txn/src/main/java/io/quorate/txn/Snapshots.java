@@ -1,7 +1,9 @@
 package io.quorate.txn;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.read.IndexCopy;
 import io.quorate.txn.read.ReadSet;
 import io.quorate.txn.read.SnapshotReader;
 import java.util.concurrent.atomic.LongAdder;
@@ -24,6 +26,8 @@ final class Snapshots {
 
     /// Also read by threads that fetch ahead.
     private volatile boolean followerReads;
+
+    private volatile boolean readsCopies = true;
 
     private Timestamp latestRead = Timestamp.ZERO;
     private boolean isAheadOfOracle;
@@ -111,6 +115,15 @@ final class Snapshots {
         followerReads = allowed;
     }
 
+    void setReadsCopies(boolean allowed) {
+        readsCopies = allowed;
+    }
+
+    /// The node's copy of the key's index, if that is of a reference table and equals the snapshot.
+    @Nullable IndexCopy copyOf(ByteSlice key, Timestamp snapshot) {
+        return readsCopies ? services.copies().find(key, snapshot) : null;
+    }
+
     /// Counts a key that was read without a reader.
     void countKeyRead() {
         keysRead.increment();
@@ -130,6 +143,7 @@ final class Snapshots {
                 source,
                 keysRead,
                 () -> followerReads,
+                this::copyOf,
                 recorded);
     }
 }

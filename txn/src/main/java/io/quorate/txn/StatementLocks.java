@@ -138,7 +138,9 @@ final class StatementLocks {
             if (!parts.isPessimistic()) {
                 locks.note(key, mode, view.timestamp());
             }
-            if (parts.isPessimistic() && needsRequest(key, mode)) {
+            if (parts.isPessimistic()
+                    && needsRequest(key, mode)
+                    && !(mode == RowLock.KEY_SHARE && locks.tryShare(key, view.timestamp()))) {
                 fresh.add(key);
             } else if (!visible.shows(key)) {
                 fromSnapshot.add(key);

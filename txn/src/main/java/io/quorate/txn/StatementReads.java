@@ -212,6 +212,7 @@ final class StatementReads {
     @Nullable ProgramCursor run(List<KeyRange> ranges, Program program) {
         lifetime.checkRunning();
         return ranges.stream().anyMatch(parts.buffer()::hasWritesIn)
+                        || view.reader().hasCopyOf(ranges)
                 ? null
                 : new ProgramBatches(parts.services().env(), view.reader(), ranges, program);
     }

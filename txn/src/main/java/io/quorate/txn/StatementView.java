@@ -6,7 +6,9 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.Snapshots.Snapshot;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.read.IndexCopy;
 import io.quorate.txn.read.SnapshotReader;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -219,8 +221,12 @@ final class StatementView {
             newest = null;
             return true;
         }
+        Timestamp seen = services.oracle().lastSeen();
+        IndexCopy copy = snapshots.copyOf(key, seen);
         List<@Nullable ByteSlice> found =
-                SnapshotReader.newest(services.calls(), key, services.oracle().lastSeen());
+                copy == null
+                        ? SnapshotReader.newest(services.calls(), key, seen)
+                        : Collections.<@Nullable ByteSlice>singletonList(copy.get(key));
         if (found == null) {
             return false;
         }

@@ -16,6 +16,7 @@ import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.buffer.LockLog;
 import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.internal.ReferenceLocks.Shares;
 import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.lock.LockHolders;
 import io.quorate.txn.lock.LockRequest;
@@ -23,6 +24,7 @@ import io.quorate.txn.lock.LockRequest.OnNewer;
 import io.quorate.txn.lock.LockTable;
 import io.quorate.txn.lock.PessimisticLocker;
 import io.quorate.txn.lock.TransactionAge;
+import io.quorate.txn.reference.ReferenceAccess;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -43,7 +45,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The row locks of one transaction: those it *holds* at the regions in pessimistic mode, and those it has *noted* for
-/// its commit to check in optimistic mode.
+/// its commit to check in optimistic mode. A KEY SHARE lock that the node itself has granted, on a reference table, is noted in
+/// both modes, and the commit need not check it.
 final class TransactionLocks {
     /// Locks are released so many at a time.
     private static final int RELEASED_MAX = 4_096;
@@ -51,6 +54,7 @@ final class TransactionLocks {
     private final Services services;
     private final MutationBuffer buffer;
     private final Supplier<TransactionAge> age;
+    private final ReferenceAccess references;
     private final boolean rerunHelps;
     private final LockTable table = new LockTable();
     private final LockLog noted = new LockLog();
@@ -80,7 +84,9 @@ final class TransactionLocks {
             Services services,
             TransactionOptions options,
             MutationBuffer buffer,
-            Supplier<TransactionAge> age) {
+            Supplier<TransactionAge> age,
+            ReferenceAccess references) {
+        this.references = references;
         this.services = services;
         this.buffer = buffer;
         this.age = age;
@@ -106,6 +112,10 @@ final class TransactionLocks {
 
     LockTable table() {
         return table;
+    }
+
+    ReferenceAccess references() {
+        return references;
     }
 
     /// Makes these the locks of a leaf: its root keeps them alive and releases them, also those that are taken later.
@@ -189,12 +199,12 @@ final class TransactionLocks {
         return table.mayHaveIn(range) || noted.hasKeysIn(range);
     }
 
-    /// The locked keys in order, without those that pass a test. A transaction either holds locks or notes them.
+    /// The keys whose locks the commit checks, in order, without those that pass a test. They are either all held or all noted.
     List<ByteSlice> keysBut(Predicate<ByteSlice> isLeftOut) {
         List<ByteSlice> keys = new ArrayList<>();
         for (ByteSlice key : table.isEmpty() ? noted.keys() : table.held()) {
             Cancellation.step();
-            if (!isLeftOut.test(key)) {
+            if (!isLeftOut.test(key) && !(table.isEmpty() && references.shares(key))) {
                 keys.add(key);
             }
         }
@@ -214,6 +224,32 @@ final class TransactionLocks {
             buffer.countLock(key);
             noted.put(key, after);
         }
+    }
+
+    /// Takes KEY SHARE without a request, if this node can grant it.
+    boolean tryShare(ByteSlice key, Timestamp read) {
+        boolean isGranted = references.tryShare(key, read);
+        if (isGranted) {
+            note(key, RowLock.KEY_SHARE, read);
+        }
+        return isGranted;
+    }
+
+    /// Before the commit: takes those of the noted KEY SHARE locks that this node can grant.
+    void shareNoted() {
+        for (ByteSlice key : notedIn(RowLock.KEY_SHARE)) {
+            references.tryShare(key, Check.present(noted.get(key), "the key is noted").since());
+        }
+    }
+
+    /// The keys that are noted in exactly that mode, in order.
+    List<ByteSlice> notedIn(RowLock mode) {
+        return noted.isEmpty()
+                ? List.of()
+                : noted.keys().stream()
+                        .filter(key ->
+                                Check.present(noted.get(key), "the key is noted").mode() == mode)
+                        .toList();
     }
 
     /// Locks keys, given in order, that are not held in that mode yet. Gives no rows for keys among which one has a
@@ -320,6 +356,7 @@ final class TransactionLocks {
     /// Releases locks that nothing relies on yet. A leaf cannot tell them from its root's, and leaves the statement to that.
     void releaseSince(Mark mark) {
         if (table.mark() == mark.held()) {
+            rollBackNoted(mark);
             buffer.uncountLocks(mark.bytes());
         } else if (table.isBorrowed()) {
             throw new QuorateException(
@@ -476,7 +513,7 @@ final class TransactionLocks {
     /// @param start null if the transaction has none yet
     /// @param released told each key concerned
     void rollbackTo(Mark mark, @Nullable Timestamp start, Consumer<ByteSlice> released) {
-        noted.rollbackTo(Math.max(mark.noted(), kept.noted())).forEach(released);
+        rollBackNoted(mark).forEach(released);
         buffer.uncountLocks(Math.max(mark.bytes(), kept.bytes()));
         if (start == null) {
             return;
@@ -490,6 +527,13 @@ final class TransactionLocks {
         if (table.isEmpty() && !table.isBorrowed()) {
             services.keepAlive().forget(start);
         }
+    }
+
+    /// Returns the keys concerned.
+    private SortedSet<ByteSlice> rollBackNoted(Mark mark) {
+        SortedSet<ByteSlice> keys = noted.rollbackTo(Math.max(mark.noted(), kept.noted()));
+        keys.stream().filter(key -> noted.get(key) == null).forEach(references::unshare);
+        return keys;
     }
 
     /// At the end of a transaction that prewrote nothing: all locks, whatever they were raised to.
@@ -551,7 +595,13 @@ final class TransactionLocks {
                         inOrder,
                         timeoutMillis,
                         running,
-                        duplicate);
+                        duplicate,
+
+                        // No node has granted KEY SHARE since a lock was taken that is only
+                        // verified.
+                        wanted.equals(table.get(keys.getFirst()))
+                                ? _ -> Shares.NONE
+                                : references::stopSharing);
         return services.locker().lock(table, keys, request);
     }
 }

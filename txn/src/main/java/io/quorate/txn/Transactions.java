@@ -25,6 +25,8 @@ import io.quorate.txn.collect.RunningTransactions;
 import io.quorate.txn.commit.Committer;
 import io.quorate.txn.internal.InternalTransactionManager;
 import io.quorate.txn.internal.LeafTransactions;
+import io.quorate.txn.internal.ReferenceLocks;
+import io.quorate.txn.internal.ReferenceTables;
 import io.quorate.txn.load.RegionLoader;
 import io.quorate.txn.lock.DetectorNode;
 import io.quorate.txn.lock.KeepAlive;
@@ -33,6 +35,7 @@ import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.PessimisticLocker;
 import io.quorate.txn.read.SnapshotReader;
 import io.quorate.txn.read.VersionReader;
+import io.quorate.txn.reference.ReferenceCopies;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -76,6 +79,8 @@ public final class Transactions implements InternalTransactionManager {
                             return newest != null && newest.getFirst() != null;
                         });
         loader = new RegionLoader(env, regions, oracle);
+        ReferenceCopies copies =
+                new ReferenceCopies(calls, resolver, oracle, memory.heap().referenceTables());
 
         this.services =
                 new Services(
@@ -86,7 +91,9 @@ public final class Transactions implements InternalTransactionManager {
                         new PessimisticLocker(calls, resolver, detector, keepAlive, holders),
                         keepAlive,
                         holders,
-                        new Committer(calls, resolver, detector, oracle, keepAlive, holders),
+                        new Committer(
+                                calls, resolver, detector, oracle, keepAlive, holders, copies),
+                        copies,
                         new RunningTransactions(env, OracleContact.of(oracle)),
                         memory,
                         faults,
@@ -102,6 +109,12 @@ public final class Transactions implements InternalTransactionManager {
     @Override
     public void setAgeLimit(LongSupplier seconds) {
         services.running().setAgeLimit(seconds);
+    }
+
+    @Override
+    public Runnable copyReferenceTables(ReferenceTables.Source catalog, ReferenceLocks locks) {
+        services.copies().start(catalog, locks);
+        return services.copies()::stop;
     }
 
     /// Names all nodes that run transactions. Without them, an insert also waits for a duplicate that a transaction of

@@ -11,6 +11,7 @@ public final class HeapBudget {
     private final MemoryPool sessions;
     private final MemoryPool preparedPlans;
     private final MemoryPool backups;
+    private final MemoryPool referenceTables;
 
     public HeapBudget(long heapBytes) {
         this.heapBytes = heapBytes;
@@ -19,6 +20,7 @@ public final class HeapBudget {
         sessions = new MemoryPool("total session state", heapBytes / 4, clients);
         preparedPlans = new MemoryPool("prepared plans", heapBytes / 16, total);
         backups = new MemoryPool("backup memory", heapBytes / 4, total);
+        referenceTables = new MemoryPool("reference tables", heapBytes / 8, total);
     }
 
     public static HeapBudget ofThisProcess() {
@@ -48,6 +50,11 @@ public final class HeapBudget {
     /// The buffers of backups and restores.
     public MemoryPool backups() {
         return backups;
+    }
+
+    /// The copies of reference tables.
+    public MemoryPool referenceTables() {
+        return referenceTables;
     }
 
     public long planCacheBytesMax() {

@@ -21,6 +21,7 @@ public enum ClusterFeature {
     CHECKED_MODIFIERS(5, "a record that the types of a table have been checked"),
     CONVERTED_ROOTS(5, "a conversion of partitions that are published as one table"),
     LONG_LEASE_GRACE(5, "a schema lease with a grace of a second"),
+    REFERENCE_TABLES(5, "a reference table"),
     ;
 
     private final int since;

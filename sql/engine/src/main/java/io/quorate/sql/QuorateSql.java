@@ -42,6 +42,7 @@ import io.quorate.sql.ddl.region.TableGroups;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.DeadStorages;
+import io.quorate.sql.ddl.schema.ReferenceCatalog;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TemporaryRows;
 import io.quorate.sql.exec.RowClosures;
@@ -52,6 +53,7 @@ import io.quorate.sql.internal.LoginLog;
 import io.quorate.sql.internal.ProcessIds;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.internal.replication.Publisher;
+import io.quorate.sql.lock.ReferenceTableLocks;
 import io.quorate.sql.monitor.ClusterEvents;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.session.Delegates;
@@ -230,6 +232,10 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
         backups = factory.backups(services, this::changeSchema);
         components.onStop(services.plans().budget()::close);
         components.onStop(services.notifications()::stop);
+        components.onStop(
+                transactions.copyReferenceTables(
+                        new ReferenceCatalog(schemas),
+                        new ReferenceTableLocks(services.locks(), this::freeProcessId)));
         registerCallbacks(transactions, logSettings);
         registerGauges(memory, limits);
     }

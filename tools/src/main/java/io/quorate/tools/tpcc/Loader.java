@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.IntStream;
 import org.postgresql.PGConnection;
@@ -24,6 +25,9 @@ public final class Loader {
 
     /// What each customer has paid so far.
     private static final int FIRST_PAYMENT = 10;
+
+    /// An unknown parameter, a cluster that is not upgraded yet, and the size limit.
+    private static final Set<String> OPTION_REFUSALS = Set.of("22023", "0A000", "54000");
 
     private final Connection connection;
     private final CopyIn copyIn;
@@ -81,7 +85,19 @@ public final class Loader {
             copy(batch.getKey(), batch.getValue());
         }
         execute(Tables.AFTER_LOAD);
+        copyItemsToAllNodes();
         return rows;
+    }
+
+    /// The table stays an ordinary one where the server lacks the option, or the items are too many.
+    private void copyItemsToAllNodes() throws SQLException {
+        try {
+            execute(List.of("ALTER TABLE tpcc_item SET (reference = true)"));
+        } catch (SQLException refused) {
+            if (!OPTION_REFUSALS.contains(String.valueOf(refused.getSQLState()))) {
+                throw refused;
+            }
+        }
     }
 
     private void addWarehouse(int warehouse) throws SQLException, IOException {

@@ -21,6 +21,7 @@ import io.quorate.txn.lock.DetectorNode;
 import io.quorate.txn.lock.KeepAlive;
 import io.quorate.txn.lock.LockHolders;
 import io.quorate.txn.lock.LockResolver;
+import io.quorate.txn.reference.ReferenceCopies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -49,6 +50,7 @@ public final class Committer {
     private final TimestampOracle oracle;
     private final KeepAlive keepAlive;
     private final LockHolders holders;
+    private final ReferenceCopies copies;
     private final LongAdder committed;
     private final LongAdder committedAtOnce;
     private final LongAdder committedAsync;
@@ -64,7 +66,8 @@ public final class Committer {
             DetectorNode detector,
             TimestampOracle oracle,
             KeepAlive keepAlive,
-            LockHolders holders) {
+            LockHolders holders,
+            ReferenceCopies copies) {
         this.calls = calls;
         this.env = calls.env();
         this.resolver = resolver;
@@ -72,6 +75,7 @@ public final class Committer {
         this.oracle = oracle;
         this.keepAlive = keepAlive;
         this.holders = holders;
+        this.copies = copies;
         this.committed = env.metrics().counter("quorate_txn_committed_total");
         this.committedAtOnce = env.metrics().counter("quorate_txn_committed_at_once_total");
         this.committedAsync = env.metrics().counter("quorate_txn_committed_async_total");
@@ -91,7 +95,13 @@ public final class Committer {
                         oracle,
                         keepAlive,
                         prewriter,
-                        new Validator(calls, resolver, plan.start(), plan.reads(), plan.snapshot()),
+                        new Validator(
+                                calls,
+                                resolver,
+                                copies,
+                                plan.start(),
+                                plan.reads(),
+                                plan.snapshot()),
                         plan);
         long beganNanos = env.clock().nanos();
         CommitOutcome outcome = drive(driver);
@@ -128,7 +138,7 @@ public final class Committer {
     /// Null if no other transaction has written to the spans, given in order, between the two timestamps.
     public @Nullable AbortReason validate(
             Timestamp start, List<KeyRange> spans, Timestamp from, Timestamp to) {
-        return new Validator(calls, resolver, start, spans, from).validate(to);
+        return new Validator(calls, resolver, copies, start, spans, from).validate(to);
     }
 
     private void count(CommitDriver driver) {

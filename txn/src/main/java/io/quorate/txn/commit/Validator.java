@@ -18,6 +18,7 @@ import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.internal.AgeLimit;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.Resolution;
+import io.quorate.txn.reference.ReferenceCopies;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 record Validator(
         RegionCalls calls,
         LockResolver resolver,
+        ReferenceCopies copies,
         Timestamp start,
         List<KeyRange> reads,
         Timestamp snapshot) {
@@ -47,7 +49,9 @@ record Validator(
     @Nullable AbortReason validate(Timestamp commit) {
         List<KeyRange> parts = new ArrayList<>();
         for (KeyRange span : reads) {
-            calls.regionsOf(span).forEach(region -> parts.add(region.range().intersect(span)));
+            if (!copies.isUnchanged(span, snapshot, commit)) {
+                calls.regionsOf(span).forEach(region -> parts.add(region.range().intersect(span)));
+            }
         }
         List<Batch> batches = new ArrayList<>();
         for (List<KeyRange> spans : calls.batches(parts, KeyRange::start, Validator::bytesOf)) {

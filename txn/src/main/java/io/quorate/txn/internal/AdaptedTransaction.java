@@ -363,6 +363,16 @@ public class AdaptedTransaction
     }
 
     @Override
+    public void setReadsCopies(boolean allowed) {
+        // A program's own manager keeps no copies.
+    }
+
+    @Override
+    public void redefineReferenceTable(long id, @Nullable ReferenceTable table) {
+        // A program's own manager keeps no copies.
+    }
+
+    @Override
     public void setFollowerReads(boolean allowed) {
         transaction.setFollowerReads(allowed);
     }

@@ -84,6 +84,9 @@ public interface InternalTransaction {
 
     void setFollowerReads(boolean allowed);
 
+    /// Whether reads may use the node's copies of reference tables, as they do at first.
+    void setReadsCopies(boolean allowed);
+
     // What all statements have read, locked and written.
 
     long keysRead();
@@ -109,6 +112,12 @@ public interface InternalTransaction {
     void checkLocks();
 
     // The end.
+
+    /// Declares that the commit changes whether a table is a reference table, or moves its rows to other keys. It then revokes the
+    /// copies and checks the size.
+    ///
+    /// @param table null if it is none afterwards
+    void redefineReferenceTable(long id, @Nullable ReferenceTable table);
 
     Timestamp commit(Supplier<Timestamp> maxCommit);
 

@@ -9,4 +9,9 @@ public interface InternalTransactionManager extends TransactionManager {
 
     /// Names the source of the [AgeLimit], which also applies to running transactions. It must not block.
     void setAgeLimit(LongSupplier seconds);
+
+    /// Begins to keep copies of reference tables, and to revoke those of other nodes before a write.
+    ///
+    /// @return frees the copies, when the node stops
+    Runnable copyReferenceTables(ReferenceTables.Source catalog, ReferenceLocks locks);
 }

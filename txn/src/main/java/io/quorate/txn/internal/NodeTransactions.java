@@ -56,6 +56,13 @@ public final class NodeTransactions {
         }
     }
 
+    /// A program's own manager treats them as ordinary tables.
+    public Runnable copyReferenceTables(ReferenceTables.Source catalog, ReferenceLocks locks) {
+        return manager instanceof InternalTransactionManager own
+                ? own.copyReferenceTables(catalog, locks)
+                : () -> {};
+    }
+
     public PageLoader loader() {
         return manager.loader();
     }

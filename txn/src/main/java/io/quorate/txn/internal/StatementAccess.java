@@ -56,6 +56,7 @@ public interface StatementAccess {
     RowCursor scan(KeyRange range, boolean reverse, int expectedRows);
 
     /// Has the regions run a program over their rows. Null if the transaction has written in a range, since the regions lack those writes.
+    /// Also null if this node has a copy of the rows.
     ///
     /// @param ranges in ascending order, without overlaps
     @Nullable ProgramCursor run(List<KeyRange> ranges, Program program);

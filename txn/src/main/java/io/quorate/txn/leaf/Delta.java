@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param start null if the leaf needed none
 /// @param primary that its locks name
 /// @param held its pessimistic locks
-/// @param noted its optimistic locks
+/// @param noted its optimistic locks, or in pessimistic mode its KEY SHARE locks on reference tables
 /// @param strays the keys that it may have locked besides
 /// @param reads what a SERIALIZABLE commit validates
 /// @param lookups where it looked for the transaction's own writes; empty unless its seed was partial

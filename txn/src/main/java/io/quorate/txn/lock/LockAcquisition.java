@@ -11,6 +11,7 @@ import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
@@ -18,6 +19,7 @@ import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.internal.AgeLimit;
+import io.quorate.txn.internal.ReferenceLocks.Shares;
 import io.quorate.txn.lock.LockRequest.OnNewer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,6 +28,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Takes the locks of one [LockRequest], region by region.
 ///
@@ -167,6 +171,12 @@ final class LockAcquisition {
 
     private void round() {
         List<Part> parts = nextParts();
+        if (request.mode() == RowLock.UPDATE) {
+            parts = parts.stream().flatMap(part -> Stream.ofNullable(passSharers(part))).toList();
+            if (parts.isEmpty()) {
+                return;
+            }
+        }
         if (parts.size() == 1) {
             Part only = parts.getFirst();
             SendResult result = withinBudget(ask(only));
@@ -183,6 +193,45 @@ final class LockAcquisition {
         }
         for (int i = 0; i < parts.size(); i++) {
             handle(parts.get(i), results.get(i));
+        }
+    }
+
+    /// Applies the KEY SHARE locks that nodes have granted on reference tables, as a region applies its own. This comes first, because
+    /// their holders may still lock the row in its region.
+    ///
+    /// @return what to ask of the region; null if the part is back in the queue
+    private @Nullable Part passSharers(Part part) {
+        Shares shares = request.stopSharing().apply(part.keys());
+        ByteSlice held = shares.firstHeld();
+        if (held != null) {
+            blockedBySharers(part, held, shares.holders());
+            return null;
+        }
+        if (!shares.lastCommit().isAfter(part.forUpdate())) {
+            return part;
+        }
+        if (request.onNewer() == OnNewer.FAIL) {
+            throw Conflicts.newerRow(false);
+        }
+        retry(new Part(part.keys(), Aim.NEWEST, shares.lastCommit(), 0, part.unanswered()));
+        return null;
+    }
+
+    private void blockedBySharers(Part part, ByteSlice key, List<Timestamp> sharers) {
+        switch (request.waitPolicy()) {
+            case NOWAIT -> throw LockWait.notAvailable(sharers.getFirst(), "NOWAIT was asked for");
+            case SKIP_LOCKED -> skip(part, key);
+            case WAIT -> {
+                if (!request.inOrder()) {
+                    throw LockWait.notAvailable(sharers.getFirst(), "it is not the next in order");
+                }
+                int position = part.keys().indexOf(key);
+                if (position == 0) {
+                    wait.pauseFor(sharers);
+                }
+                retry(part.of(position, part.keys().size()));
+                retry(part.of(0, position));
+            }
         }
     }
 

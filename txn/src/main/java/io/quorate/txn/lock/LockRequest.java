@@ -6,6 +6,8 @@ import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.ReferenceLocks.Shares;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///     applies only to a commit that is under way, and any other lock ends the request with LOCK_NOT_AVAILABLE
 /// @param timeoutMillis for all waiting for others' locks together; 0 without end
 /// @param duplicate the error for a key that exists; null where keys may exist
+/// @param stopSharing stops the nodes from granting KEY SHARE on keys of reference tables, and gives what they have granted
 public record LockRequest(
         Timestamp start,
         Timestamp waiter,
@@ -29,7 +32,8 @@ public record LockRequest(
         boolean inOrder,
         long timeoutMillis,
         TransactionAge age,
-        @Nullable Function<ByteSlice, QuorateException> duplicate) {
+        @Nullable Function<ByteSlice, QuorateException> duplicate,
+        Function<List<ByteSlice>, Shares> stopSharing) {
     /// Whether the region refuses keys that have a row.
     boolean refusesRows() {
         return duplicate != null || onNewer == OnNewer.PROBE;

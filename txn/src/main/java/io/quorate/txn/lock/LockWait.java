@@ -31,6 +31,8 @@ public final class LockWait implements AutoCloseable {
     /// again.
     private static final long SLICE_MILLIS_MAX = 500;
 
+    private static final long POLL_MILLIS_MAX = 50;
+
     /// How long the detector remembers a wait that is not told again.
     private static final long EDGE_MILLIS = SLICE_MILLIS_MAX + 1_000;
 
@@ -111,6 +113,16 @@ public final class LockWait implements AutoCloseable {
     /// How many milliseconds to wait for `lock` now. Throws DEADLOCK_DETECTED if this transaction has to
     /// give way, LOCK_NOT_AVAILABLE if its time is up, and QUERY_CANCELED.
     public long nextSliceMillis(LockInfo lock) {
+        return nextSliceMillis(lock.holders());
+    }
+
+    /// Sleeps before the nodes are asked again for their KEY SHARE locks, which have no queue. Throws as [#nextSliceMillis].
+    void pauseFor(List<Timestamp> sharers) {
+        Cancellation.sleep(
+                env, Math.min(nextSliceMillis(sharers), POLL_MILLIS_MAX) * NANOS_PER_MILLI);
+    }
+
+    private long nextSliceMillis(List<Timestamp> holders) {
         if (Cancellation.isWanted()) {
             throw Cancellation.error();
         }
@@ -123,13 +135,14 @@ public final class LockWait implements AutoCloseable {
         }
         long waitedMillis = (now - startedNanos) / NANOS_PER_MILLI;
         if (hasTimedOut(now)) {
-            throw notAvailable(lock, "lock_timeout (" + timeoutMillis + " ms) passed");
+            throw notAvailable(
+                    holders.getFirst(), "lock_timeout (" + timeoutMillis + " ms) passed");
         }
         long slackMillis = slackMillis(waitedMillis);
         if (isEager || !isFirst) {
             registered = true;
             List<Timestamp> circle =
-                    detector.waits(waiter, yields, lock.holders(), EDGE_MILLIS + 2 * slackMillis);
+                    detector.waits(waiter, yields, holders, EDGE_MILLIS + 2 * slackMillis);
             if (!circle.isEmpty()) {
                 registered = false;
                 awaitSurvivor();
@@ -182,9 +195,13 @@ public final class LockWait implements AutoCloseable {
     }
 
     static QuorateException notAvailable(LockInfo lock, String why) {
+        return notAvailable(lock.start(), why);
+    }
+
+    static QuorateException notAvailable(Timestamp holder, String why) {
         return new QuorateException(
                         ErrorCode.LOCK_NOT_AVAILABLE, "could not obtain lock on row: " + why)
-                .withDetail("Transaction " + lock.start() + " holds it.");
+                .withDetail("Transaction " + holder + " holds it.");
     }
 
     private QuorateException deadlock(List<Timestamp> circle) {

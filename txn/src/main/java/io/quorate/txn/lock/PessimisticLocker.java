@@ -11,11 +11,13 @@ import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.call.BatchLimit;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.internal.ReferenceLocks.Shares;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Takes pessimistic locks, and gives back those that a transaction does not need any more.
@@ -68,6 +70,32 @@ public final class PessimisticLocker {
                     ? Priority.BULK.call(() -> acquisition.run(keys))
                     : acquisition.run(keys);
         }
+    }
+
+    /// Waits until no other transaction holds KEY SHARE from its own node on any of the keys, given in order. Returns the last commit
+    /// of such a holder.
+    ///
+    /// @param stopSharing as in [LockRequest]
+    /// @param yields as in [LockWait]
+    public Timestamp awaitSharers(
+            List<ByteSlice> keys,
+            Function<List<ByteSlice>, Shares> stopSharing,
+            Timestamp waiter,
+            long timeoutMillis,
+            boolean yields) {
+        Timestamp lastCommit = Timestamp.ZERO;
+        try (LockWait wait =
+                new LockWait(calls.env(), detector, waiter, timeoutMillis, !yields, yields)) {
+            for (List<ByteSlice> batch : calls.batches(keys)) {
+                Shares shares = stopSharing.apply(batch);
+                while (shares.firstHeld() != null) {
+                    wait.pauseFor(shares.holders());
+                    shares = stopSharing.apply(batch);
+                }
+                lastCommit = Timestamp.max(lastCommit, shares.lastCommit());
+            }
+        }
+        return lastCommit;
     }
 
     /// Gives back, or weakens to what is held, the locks that the transaction may have without holding them: it goes on,

@@ -86,6 +86,7 @@ public final class SnapshotReader {
     private final Supplier<Timestamp> snapshot;
     private final LongAdder keysRead;
     private final BooleanSupplier nearby;
+    private final IndexCopy.Source copies;
     private final @Nullable ReadSet reads;
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -94,6 +95,7 @@ public final class SnapshotReader {
 
     /// @param snapshot the timestamp to read at; always the same one, but where a fault is being shown
     /// @param nearby whether to read this node's replicas rather than the leaders
+    /// @param copies are read in place of the regions
     /// @param reads records what is read, before it is returned; null if nothing is validated
     public SnapshotReader(
             RegionCalls calls,
@@ -101,7 +103,9 @@ public final class SnapshotReader {
             Supplier<Timestamp> snapshot,
             LongAdder keysRead,
             BooleanSupplier nearby,
+            IndexCopy.Source copies,
             @Nullable ReadSet reads) {
+        this.copies = copies;
         this.reads = reads;
         this.keysRead = keysRead;
         this.nearby = nearby;
@@ -111,6 +115,10 @@ public final class SnapshotReader {
     }
 
     public @Nullable ByteSlice get(ByteSlice key) {
+        IndexCopy copy = copies.find(key, snapshot.get());
+        if (copy != null) {
+            return getFrom(copy, key);
+        }
         List<ByteSlice> alone = List.of(key);
         List<@Nullable ByteSlice> values = getBatch(alone, null);
         return (values == null ? valuesOf(alone, ValueBudget.unlimited()) : values).getFirst();
@@ -162,7 +170,7 @@ public final class SnapshotReader {
     /// @param keys in ascending order
     public List<@Nullable ByteSlice> valuesOf(List<ByteSlice> keys, ValueBudget budget) {
         List<@Nullable ByteSlice> found = new ArrayList<>(Collections.nCopies(keys.size(), null));
-        List<Part> open = List.of(new Part(0, keys));
+        List<Part> open = getFromCopies(keys, budget, found);
         Waiting waiting = new Waiting();
         for (int tries = 0; !open.isEmpty() && !budget.isStopped(); tries++) {
             if (tries > 0) {
@@ -188,6 +196,48 @@ public final class SnapshotReader {
             }
         }
         return found;
+    }
+
+    /// Sets the values of the keys that this node has copies of, and returns the other keys.
+    private List<Part> getFromCopies(
+            List<ByteSlice> keys, ValueBudget budget, List<@Nullable ByteSlice> values) {
+        List<Part> others = new ArrayList<>(1);
+        Timestamp read = snapshot.get();
+        int from = 0;
+        for (int i = 0; i < keys.size(); i++) {
+            IndexCopy copy = copies.find(keys.get(i), read);
+            if (copy != null) {
+                values.set(i, budget.keep(getFrom(copy, keys.get(i))));
+                if (from < i) {
+                    others.add(new Part(from, keys.subList(from, i)));
+                }
+                from = i + 1;
+            }
+        }
+        if (from < keys.size()) {
+            others.add(new Part(from, keys.subList(from, keys.size())));
+        }
+        return others;
+    }
+
+    private @Nullable ByteSlice getFrom(IndexCopy copy, ByteSlice key) {
+        if (reads != null) {
+            reads.add(key);
+        }
+        keysRead.increment();
+        Demotion.charge(ROW_NANOS);
+        return copy.get(key);
+    }
+
+    /// Whether this node has a copy of all the ranges, given in order.
+    public boolean hasCopyOf(List<KeyRange> ranges) {
+        return copyOf(ranges) != null;
+    }
+
+    private @Nullable IndexCopy copyOf(List<KeyRange> ranges) {
+        IndexCopy copy =
+                ranges.isEmpty() ? null : copies.find(ranges.getFirst().start(), snapshot.get());
+        return copy != null && copy.encloses(ranges.getLast()) ? copy : null;
     }
 
     /// Reads the parts side by side, unless starting threads would cost more than the reads.
@@ -285,6 +335,10 @@ public final class SnapshotReader {
     /// Up to `rowsMax` rows of each range. Empty if the budget stops.
     private List<List<KeyValue>> frontOfEach(
             List<KeyRange> ranges, int rowsMax, ValueBudget budget) {
+        IndexCopy copy = copyOf(ranges);
+        if (copy != null) {
+            return frontsFrom(copy, ranges, rowsMax, budget);
+        }
         List<List<KeyRange>> parts = new ArrayList<>();
         List<KeyRange> some = new ArrayList<>(ranges);
         some.removeIf(KeyRange::isEmpty);
@@ -316,6 +370,26 @@ public final class SnapshotReader {
         }
         Check.that(at == found.size(), "every row lies in a range that was asked for");
         return rows;
+    }
+
+    private List<List<KeyValue>> frontsFrom(
+            IndexCopy copy, List<KeyRange> ranges, int rowsMax, ValueBudget budget) {
+        List<List<KeyValue>> fronts = new ArrayList<>(ranges.size());
+        for (KeyRange range : ranges) {
+            List<KeyValue> front = new ArrayList<>();
+            for (KeyRange rest = range; rest != null && front.size() < rowsMax; ) {
+                Page page = copy.page(rest, false, rowsMax - front.size(), PAGE_BYTES_MAX);
+                countRows(page.rows());
+                page.rows().forEach(row -> budget.count(row.key().length() + row.value().length()));
+                if (budget.isStopped()) {
+                    return List.of();
+                }
+                front.addAll(page.rows());
+                rest = page.rest();
+            }
+            fronts.add(front);
+        }
+        return fronts;
     }
 
     /// The rows of all ranges one after the other, `limit` of each at least if it has so many.
@@ -367,6 +441,13 @@ public final class SnapshotReader {
     /// Rows from the front of a range (backwards: from its end), up to `limit`.
     public Page page(KeyRange range, boolean reverse, int limit) {
         Check.that(limit > 0, "a page has at least one row");
+        IndexCopy copy = copyOf(List.of(range));
+        if (copy != null) {
+            Page page = copy.page(range, reverse, limit, PAGE_BYTES_MAX);
+            countRows(page.rows());
+            recordScan(range, page.rest(), reverse);
+            return page;
+        }
         Waiting waiting = new Waiting();
         while (true) {
             KeyRange region = calls.firstRegion(range, reverse).range();

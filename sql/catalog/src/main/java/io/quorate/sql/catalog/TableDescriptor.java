@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 /// @param disabledForeignKeys the oids of the keys, from or to this table, that neither check nor act on changes of its rows
 /// @param rowsChangedIn the last version whose transaction also changed rows, under an exclusive lock; 0 for none
 /// @param modifiersChecked whether the upgrade need not look for columns that an earlier release made too narrow
+/// @param isReference whether every node keeps a copy of it
 public record TableDescriptor(
         long oid,
         String schema,
@@ -72,7 +73,8 @@ public record TableDescriptor(
         TablePlacement placement,
         List<Long> disabledForeignKeys,
         int rowsChangedIn,
-        boolean modifiersChecked)
+        boolean modifiersChecked,
+        boolean isReference)
         implements Relation, CatalogObject.InSchema {
 
     /// A table's row type has the table's oid, and arrays of it that oid plus this.

@@ -50,6 +50,7 @@ public final class TableDraft {
                         TablePlacement.NONE,
                         List.of(),
                         0,
+                        false,
                         false));
     }
 
@@ -143,6 +144,11 @@ public final class TableDraft {
 
     public TableDraft placement(TablePlacement newPlacement) {
         table.set(TableDescriptor::placement).to(newPlacement);
+        return this;
+    }
+
+    public TableDraft reference(boolean isReference) {
+        table.set(TableDescriptor::isReference).to(isReference);
         return this;
     }
 

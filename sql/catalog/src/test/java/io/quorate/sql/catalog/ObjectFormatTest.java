@@ -21,7 +21,7 @@ class ObjectFormatTest {
         "ROLE, 3452225386",
         "SCHEMA, 4082985100",
         "TYPE, 1215094862",
-        "TABLE, 1165966984",
+        "TABLE, 2708665568",
         "SEQUENCE, 3741695771",
         "VIEW, 799788100",
         "ROUTINE, 2374493605",

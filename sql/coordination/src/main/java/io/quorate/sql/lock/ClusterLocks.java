@@ -15,6 +15,7 @@ import io.quorate.sql.lock.node.LockClient;
 import io.quorate.sql.lock.rpc.LockSync;
 import io.quorate.sql.lock.rpc.LockSync.Reply;
 import io.quorate.sql.lock.rpc.LockWire;
+import io.quorate.sql.lock.share.ClusterShares;
 import io.quorate.sql.lock.xid.ClusterIds;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.LockAuthority;
@@ -58,6 +59,7 @@ public final class ClusterLocks {
     private final Part tables;
     private final Part advisory;
     private final ClusterIds ids;
+    private final ClusterShares shares;
     private final Map<Integer, SessionLocks> sessions = new ConcurrentSkipListMap<>();
 
     /// The grants that came before the node's last timestamp.
@@ -75,6 +77,7 @@ public final class ClusterLocks {
         tables = newPart(LockSpace.TABLES);
         advisory = newPart(LockSpace.ADVISORY);
         ids = new ClusterIds(env, oracle, authority, tables.host(), tables.client());
+        shares = new ClusterShares(env, oracle, authority, tables.host(), tables.client());
         env.network().serve(LockWire.SYNC, (from, sync) -> host(sync.space()).handle(from, sync));
         env.network().serve(LockWire.BLOCKERS, (_, question) -> blockersHere(question));
         env.network().serve(LockWire.LIST, (_, _) -> listHere());
@@ -190,6 +193,10 @@ public final class ClusterLocks {
 
     ClusterIds ids() {
         return ids;
+    }
+
+    ClusterShares shares() {
+        return shares;
     }
 
     TimestampOracle oracle() {

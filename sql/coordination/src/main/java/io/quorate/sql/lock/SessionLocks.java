@@ -494,10 +494,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private void renewUntil(Fence fence, LockLease lease, Predicate<LockLease> condition) {
         cluster.client(fence.space).renewUntil(() -> lease.isLost() || condition.test(lease));
         if (lease.isLost()) {
-            throw new QuorateException(
-                            ErrorCode.SERIALIZATION_FAILURE, "the transaction has lost its locks")
-                    .withDetail("This node could not renew its lock lease in time.")
-                    .withHint("Run the transaction again.");
+            throw LockLease.lostError();
         }
     }
 

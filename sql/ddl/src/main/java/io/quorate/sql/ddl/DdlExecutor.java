@@ -25,6 +25,7 @@ import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.publication.ConvertedRoots;
 import io.quorate.sql.ddl.publication.PublicationChanges;
 import io.quorate.sql.ddl.region.PlacementOptions;
+import io.quorate.sql.ddl.region.ReferenceOption;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -115,7 +116,8 @@ public final class DdlExecutor {
                 StorageHints.withoutOids(
                         HashSharding.others(
                                 PlacementOptions.others(
-                                        TableReplicas.others(statement.storage())))),
+                                        TableReplicas.others(
+                                                ReferenceOption.others(statement.storage()))))),
                 statement.tablespace(),
                 session);
         int replicas = TableReplicas.set(statement.storage(), 0, meta);
@@ -186,6 +188,7 @@ public final class DdlExecutor {
                                         .toList())
                         .replicas(replicas)
                         .placement(placement)
+                        .reference(ReferenceOption.set(statement.storage(), table))
                         .checks(builder.buildChecks(table))
                         .foreignKeys(builder.buildReferences(table, changes.known()))
                         .build();

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.route.PlanKeys;
 import io.quorate.sql.exec.route.SingleRequest;
 import io.quorate.sql.plan.PhysicalPlan;
@@ -27,6 +28,7 @@ public final class Forwardability {
     private final boolean isSuited;
     private final boolean isSingleRequest;
     private final boolean isPlainInsert;
+    private final boolean usesReferenceTable;
     private final AtomicInteger skippedRunsLeft = new AtomicInteger();
     private volatile List<TypedLiteral> literals = List.of();
     private volatile NestedTables nested = NestedTables.NONE;
@@ -40,6 +42,9 @@ public final class Forwardability {
         this.plan = plan;
         isSingleRequest = !triggers.exist() && SingleRequest.suffices(plan);
         isPlainInsert = !triggers.exist() && SingleRequest.isPlainInsert(plan);
+        usesReferenceTable =
+                Stream.concat(plan.access().scanned().stream(), plan.changedTables().stream())
+                        .anyMatch(TableDescriptor::isReference);
         isSuited =
                 !plan.access().readsSystemViews()
                         && plan.planning().cost() <= COST_MAX
@@ -109,6 +114,16 @@ public final class Forwardability {
             keys = known;
         }
         return known;
+    }
+
+    /// Such a table is not among its [#keys].
+    public boolean usesReferenceTable() {
+        return usesReferenceTable;
+    }
+
+    /// Whether it is a query of reference tables alone, which every node can answer.
+    public boolean readsOnlyCopies() {
+        return usesReferenceTable && !plan.writes() && !nested.ranStatements() && keys().isEmpty();
     }
 
     /// Of a plan without keys of its own: those of its routines, learned from a run on this node. Null before.

@@ -219,7 +219,7 @@ class DumpTest {
                 CREATE TABLE apart (tenant int PRIMARY KEY REFERENCES tenant) WITH (colocate = off);
                 CREATE TABLE event (tenant int PRIMARY KEY REFERENCES tenant) PARTITION BY HASH (tenant) WITH (leader_zone = 'US 1');
                 CREATE TABLE event0 PARTITION OF event FOR VALUES WITH (MODULUS 1, REMAINDER 0);
-                CREATE MATERIALIZED VIEW total WITH (leader_zone = 'asia') AS SELECT 1
+                CREATE MATERIALIZED VIEW total WITH (leader_zone = 'asia', reference) AS SELECT 1
                 """);
         String[] describe = {
             "-tc",
@@ -231,7 +231,10 @@ class DumpTest {
         String before = quorate.psql("dump_placed", describe);
         assertThat(before)
                 .contains(
-                        "it's, a=b|audit|US 1", "|event0|US 1", "total|{leader_zone=asia}", "eu-1")
+                        "it's, a=b|audit|US 1",
+                        "|event0|US 1",
+                        "total|{leader_zone=asia,reference=true}",
+                        "eu-1")
                 .doesNotContain("|apart|");
 
         String dump = folder.resolve("dump.sql").toString();

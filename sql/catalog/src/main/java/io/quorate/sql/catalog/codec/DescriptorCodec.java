@@ -64,6 +64,9 @@ public final class DescriptorCodec {
     /// Of a table with [TableDescriptor#modifiersChecked], from cluster version 5 on.
     private static final int WITH_CHECKED_MODIFIERS = 21;
 
+    /// Of a reference table, from cluster version 5 on.
+    private static final int WITH_REFERENCE = 22;
+
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
 
@@ -200,11 +203,17 @@ public final class DescriptorCodec {
         if (version >= WITH_CHECKED_MODIFIERS) {
             out.putBoolean(table.modifiersChecked());
         }
+        if (version >= WITH_REFERENCE) {
+            out.putBoolean(table.isReference());
+        }
         return out.toSlice();
     }
 
     /// The oldest version that has all parts of the table.
     private static int versionOf(TableDescriptor table) {
+        if (table.isReference()) {
+            return WITH_REFERENCE;
+        }
         if (table.modifiersChecked()) {
             return WITH_CHECKED_MODIFIERS;
         }
@@ -286,7 +295,8 @@ public final class DescriptorCodec {
                 version >= WITH_PLACEMENT ? PartCodecs.PLACEMENT.read(in) : TablePlacement.NONE,
                 version >= WITH_DISABLED_KEYS ? readList(in, ByteReader::getVarLong) : List.of(),
                 version >= WITH_CHANGED_ROWS ? in.getVarInt() : 0,
-                version >= WITH_CHECKED_MODIFIERS && in.getBoolean());
+                version >= WITH_CHECKED_MODIFIERS && in.getBoolean(),
+                version >= WITH_REFERENCE && in.getBoolean());
     }
 
     public static ByteSlice write(ViewDescriptor view) {
@@ -409,12 +419,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_CHECKED_MODIFIERS) {
+        if (version < 1 || version > WITH_REFERENCE) {
             throw new CorruptBytes(
                     "a descriptor of version "
                             + version
                             + ", this release reads 1 to "
-                            + WITH_CHECKED_MODIFIERS);
+                            + WITH_REFERENCE);
         }
         return version;
     }

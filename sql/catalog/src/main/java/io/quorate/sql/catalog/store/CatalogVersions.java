@@ -91,6 +91,7 @@ public final class CatalogVersions {
         table.collations().forEach(this::add);
         required.addIf(table.rowsChangedIn() != 0, ClusterFeature.ROWS_CHANGED_WITH_SCHEMA);
         required.addIf(table.modifiersChecked(), ClusterFeature.CHECKED_MODIFIERS);
+        required.addIf(table.isReference(), ClusterFeature.REFERENCE_TABLES);
         for (ColumnDescriptor column : table.columns()) {
             required.add(column.type());
             addConstants(column.defaultSql());

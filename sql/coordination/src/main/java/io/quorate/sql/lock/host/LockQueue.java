@@ -107,7 +107,7 @@ final class LockQueue {
 
     /// The weak modes that nodes must not grant by themselves.
     int markedModes() {
-        if (!(tag instanceof LockTag.Relation)) {
+        if (!(tag instanceof LockTag.Relation || tag instanceof LockTag.Copies)) {
             return 0;
         }
         int modes = 0;

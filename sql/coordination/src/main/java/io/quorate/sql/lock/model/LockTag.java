@@ -23,6 +23,7 @@ public sealed interface LockTag {
     default String describe() {
         return switch (this) {
             case Relation(long oid) -> "relation " + oid;
+            case Copies(long table) -> "the copies of relation " + table;
             case CatalogObject(String name) -> "catalog object " + name;
             case Advisory advisory ->
                     "advisory lock [%d,%d,%d,%d]"
@@ -55,4 +56,8 @@ public sealed interface LockTag {
             return isPair ? 2 : 1;
         }
     }
+
+    /// The nodes' copies of a reference table, from cluster version 5 on.
+    @Tag(4)
+    record Copies(long table) implements LockTag {}
 }

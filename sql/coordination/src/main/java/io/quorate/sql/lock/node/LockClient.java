@@ -115,6 +115,17 @@ public final class LockClient {
         return claim;
     }
 
+    /// Null if a conflicting lock may be held or awaited. Asks no other node.
+    ///
+    /// @param onRevoke must not block
+    public @Nullable LockWatch watch(LockTag tag, TableLockMode mode, Runnable onRevoke) {
+        return claims.watch(tag, mode, onRevoke);
+    }
+
+    public void unwatch(LockWatch watch) {
+        claims.unwatch(watch);
+    }
+
     /// The node's lease, which may have expired; null if it has none.
     public @Nullable LockLease lease() {
         return claims.lease();

@@ -1,5 +1,7 @@
 package io.quorate.sql.lock.node;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
 
 /// A node's lease in one space. Written under the mutex of [NodeClaims], read by any thread.
@@ -29,6 +31,14 @@ public final class LockLease {
     /// Whether its locks may have been granted to others.
     public boolean isLost() {
         return isLost;
+    }
+
+    /// The error of a transaction whose locks were under a lost lease.
+    public static QuorateException lostError() {
+        return new QuorateException(
+                        ErrorCode.SERIALIZATION_FAILURE, "the transaction has lost its locks")
+                .withDetail("This node could not renew its lock lease in time.")
+                .withHint("Run the transaction again.");
     }
 
     /// Whether the host cannot have revoked it yet.

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ final class NodeClaims {
 
     private final Map<LockTag, Map<Long, LocalClaim>> claims = new LinkedHashMap<>();
     private final Map<LockTag, Integer> marks = new HashMap<>();
+    private final Set<LockWatch> watches = new LinkedHashSet<>();
 
     /// The tags to include in the next report.
     private final Set<LockTag> dirty = new LinkedHashSet<>();
@@ -140,6 +142,33 @@ final class NodeClaims {
             return claim;
         } finally {
             lock.unlockAll();
+        }
+    }
+
+    /// Null if the tag is marked, or there is no lease that can be relied on.
+    @Nullable LockWatch watch(LockTag tag, TableLockMode mode, Runnable onRevoke) {
+        lockAll();
+        try {
+            LockLease current = trustedLease(clock.bootNanos());
+            if (current == null || isMarked(tag, mode)) {
+                return null;
+            }
+            LockWatch watch = new LockWatch(tag, mode, current, onRevoke);
+            watches.add(watch);
+            return watch;
+        } finally {
+            lock.unlockAll();
+        }
+    }
+
+    void unwatch(LockWatch watch) {
+        run(() -> revokeWatches(watch::equals));
+    }
+
+    private void revokeWatches(Predicate<LockWatch> which) {
+        for (LockWatch watch : watches.stream().filter(which).toList()) {
+            watches.remove(watch);
+            watch.revoke();
         }
     }
 
@@ -372,6 +401,7 @@ final class NodeClaims {
                         dirty.add(tag);
                     }
                 });
+        revokeWatches(watch -> isMarked(watch.tag, watch.mode));
         marksSeen = newMarks.version();
     }
 
@@ -429,6 +459,7 @@ final class NodeClaims {
                 }
             }
         }
+        revokeWatches(_ -> true);
         lease = null;
         claims.clear();
         marks.clear();

@@ -129,7 +129,7 @@ public final class PlacementOptions {
                         .formatted(others.getFirst().name());
     }
 
-    private static @Nullable Option find(String name, List<Option> options) {
+    static @Nullable Option find(String name, List<Option> options) {
         List<Option> given = options.stream().filter(option -> option.name().equals(name)).toList();
         if (given.size() > 1) {
             throw invalid("parameter \"" + name + "\" specified more than once")

@@ -78,6 +78,8 @@ public final class SchemaCommit {
             }
             publisher.awaitEveryoneAt(overlay.base().version());
             storageChanges.beforeCommit(overlay.base(), overlay.working(), transaction, reader);
+            ReferenceCatalog.declareChanges(
+                    overlay.base(), overlay.working(), changes.loads(), transaction);
             result =
                     overlay.writeTo(
                             transaction,

@@ -32,6 +32,10 @@ public final class SchemaLoads {
         created.add(table);
     }
 
+    boolean hasCreated(long table) {
+        return created.contains(table);
+    }
+
     void noteEmptied(long storage) {
         emptied.add(storage);
     }

@@ -17,6 +17,7 @@ import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.publication.ReplicaIdentities;
 import io.quorate.sql.ddl.region.ColocationGroup.Member;
 import io.quorate.sql.ddl.region.PlacementOptions;
+import io.quorate.sql.ddl.region.ReferenceOption;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -117,6 +118,7 @@ public final class TableChanges {
                             options,
                             TableReplicas.set(options, table.replicas(), meta),
                             PlacementOptions.set(options, table.placement()),
+                            ReferenceOption.set(options, table),
                             table,
                             session);
             case AlterAction.ResetStorage(List<Option> options, _) ->
@@ -124,6 +126,7 @@ public final class TableChanges {
                             options,
                             TableReplicas.reset(options, table.replicas()),
                             PlacementOptions.reset(options, table.placement()),
+                            ReferenceOption.reset(options, table),
                             table,
                             session);
             case AlterAction.SetTablespace set ->
@@ -215,11 +218,17 @@ public final class TableChanges {
             List<Option> options,
             int replicas,
             TablePlacement placement,
+            boolean isReference,
             TableDescriptor table,
             DdlSession session) {
-        StorageHints.accept(PlacementOptions.others(TableReplicas.others(options)), null, session);
+        StorageHints.accept(
+                PlacementOptions.others(TableReplicas.others(ReferenceOption.others(options))),
+                null,
+                session);
         TableReplicas.refuseOfTemporary(table.schema(), replicas);
-        if (replicas != table.replicas() || !placement.equals(table.placement())) {
+        if (replicas != table.replicas()
+                || !placement.equals(table.placement())
+                || isReference != table.isReference()) {
             SchemaTransaction changes = session.changes();
             changes.lock(DdlLock.ALTER, table);
             changes.put(
@@ -227,6 +236,7 @@ public final class TableChanges {
                             .change()
                             .replicas(replicas)
                             .placement(placement)
+                            .reference(isReference)
                             .build());
             PlacementOptions.check(current(changes, table), table.placement(), meta, session);
         }

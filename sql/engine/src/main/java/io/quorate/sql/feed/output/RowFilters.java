@@ -65,6 +65,7 @@ public record RowFilters(
                         TablePlacement.NONE,
                         List.of(),
                         0,
+                        false,
                         false);
         BindContext names = new BindContext(schema.get(), List.of(), SessionFormat.DEFAULT);
         ComputedColumns computed =

@@ -338,7 +338,8 @@ public final class Forwarder implements TransactionListener {
 
     private static boolean usesTables(Located statement) {
         Forwardability known = statement.plan().forwardability();
-        return statement.home() != null || (known.isSuited() && !known.keys().isEmpty());
+        return statement.home() != null
+                || (known.isSuited() && (!known.keys().isEmpty() || known.usesReferenceTable()));
     }
 
     private Iterator<Upcoming> following() {
@@ -435,7 +436,7 @@ public final class Forwarder implements TransactionListener {
 
     /// Whether a statement of a pipeline calls no other node if it runs on this one, as far as known.
     private boolean staysWithin(NodeId leader, Located statement) {
-        return statement.isAt(leader)
+        return (statement.isAt(leader) || statement.plan().forwardability().readsOnlyCopies())
                 && (node.leaves().leadsOracle(leader) || !drawsSnapshot(statement.plan(), leader))
                 && !node.leaders()
                         .callsOthers(

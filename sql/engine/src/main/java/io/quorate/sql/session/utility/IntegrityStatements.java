@@ -70,11 +70,17 @@ final class IntegrityStatements {
                                         table,
                                         new BindContext(
                                                 schema, session.searchPath(), session.format())));
-        for (TableDescriptor table : checked(statement, schema)) {
-            Runnable run = () -> check.run(table, revalidation(table, schema).in(execution));
-            RightsDescriptor rights = schema.rights(table.oid());
-            // The functions that the table's owner chose run with the owner's privileges.
-            session.roles().actAs(rights == null ? session.principal().oid() : rights.owner(), run);
+        context.transaction().setReadsCopies(false);
+        try {
+            for (TableDescriptor table : checked(statement, schema)) {
+                Runnable run = () -> check.run(table, revalidation(table, schema).in(execution));
+                RightsDescriptor rights = schema.rights(table.oid());
+                // The functions that the table's owner chose run with the owner's privileges.
+                session.roles()
+                        .actAs(rights == null ? session.principal().oid() : rights.owner(), run);
+            }
+        } finally {
+            context.transaction().setReadsCopies(true);
         }
         return "ADMIN CHECK TABLE";
     }

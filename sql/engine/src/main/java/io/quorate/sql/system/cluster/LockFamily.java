@@ -55,7 +55,7 @@ public final class LockFamily {
     private static String typeOf(LockTag tag) {
         return switch (tag) {
             case LockTag.Relation _ -> "relation";
-            case LockTag.CatalogObject _ -> "object";
+            case LockTag.CatalogObject _, LockTag.Copies _ -> "object";
             case LockTag.Advisory _ -> "advisory";
         };
     }
@@ -108,6 +108,8 @@ public final class LockFamily {
         row.set("locktype", typeOf(tag));
         switch (tag) {
             case LockTag.Relation(long oid) -> row.set("relation", oid);
+            case LockTag.Copies(long table) ->
+                    row.set("classid", 0).set("objid", table).set("objsubid", 0);
             case LockTag.CatalogObject(String name) ->
                     row.set("classid", 0)
                             .set("objid", Integer.toUnsignedLong(name.hashCode()))

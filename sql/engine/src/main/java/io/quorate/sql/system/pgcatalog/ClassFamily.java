@@ -156,6 +156,9 @@ public final class ClassFamily {
             options.add("replicas=" + table.replicas());
         }
         options.addAll(table.placement().options());
+        if (table.isReference()) {
+            options.add("reference=true");
+        }
         if (table.hasHiddenRowId()) {
             options.addAll(AccessMethods.optionsOf(table.primary()));
         }

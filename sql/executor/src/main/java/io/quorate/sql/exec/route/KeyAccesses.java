@@ -154,7 +154,10 @@ final class KeyAccesses {
     }
 
     private static void add(Access access, List<Access> found) {
-        Access known = found.size() < SAMPLES_MAX ? access.mapped(KeyAccesses::known) : null;
+        Access known =
+                found.size() < SAMPLES_MAX && !access.rows().table().isReference()
+                        ? access.mapped(KeyAccesses::known)
+                        : null;
         if (known != null) {
             found.add(known);
         }

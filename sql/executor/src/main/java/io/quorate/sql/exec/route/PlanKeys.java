@@ -28,7 +28,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Predicts the key ranges that a run of a plan will use. No result depends on the prediction. Immutable.
+/// Predicts the key ranges that a run of a plan will use. No result depends on the prediction. Reference tables are left out, since
+/// every node has their rows. Immutable.
 public final class PlanKeys {
     /// A longer value of a routine's variable is not kept.
     private static final int KEPT_BYTES_MAX = 256;
@@ -80,8 +81,9 @@ public final class PlanKeys {
             addInserted(plan.root(), tables);
         }
         for (TableDescriptor table : plan.access().scanned()) {
-            if (found.accesses().stream()
-                    .noneMatch(access -> access.rows().table().oid() == table.oid())) {
+            if (!table.isReference()
+                    && found.accesses().stream()
+                            .noneMatch(access -> access.rows().table().oid() == table.oid())) {
                 tables.addAll(Keys.ofTable(table));
             }
         }
@@ -94,6 +96,9 @@ public final class PlanKeys {
             PhysicalPlan.partsOf(node).forEach(part -> addInserted(part, tables));
         } else if (node instanceof PlanNode.Insert insert) {
             for (TableDescriptor table : insert.table().keys().tables()) {
+                if (table.isReference()) {
+                    continue;
+                }
                 KeyRange rows = Keys.ofIndex(table, table.primary());
                 tables.add(
                         KeyAccesses.appends(insert)

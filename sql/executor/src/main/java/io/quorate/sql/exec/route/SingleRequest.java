@@ -43,7 +43,7 @@ public final class SingleRequest {
                     isPlainInsert(plan)
                             && insert.input().rows() <= 1
                             && !checksUnique(insert.table(), _ -> true)
-                            && !checksParent(insert.table(), _ -> true);
+                            && hasOnlyReferenceParents(insert.table());
             default -> false;
         };
     }
@@ -93,6 +93,13 @@ public final class SingleRequest {
             PlanNode.ChangedTable changed, IndexDescriptor index, IntPredicate positions) {
         TableDescriptor table = changed.rows().table();
         return Arrays.stream(table.positionsOf(index)).anyMatch(positions);
+    }
+
+    /// The node checks those by itself, at a snapshot that an INSERT need not draw.
+    private static boolean hasOnlyReferenceParents(PlanNode.ChangedTable changed) {
+        return changed.stored().stream()
+                .flatMap(stored -> stored.keys().references().stream())
+                .allMatch(reference -> reference.referenced().table().isReference());
     }
 
     private static boolean checksParent(PlanNode.ChangedTable changed, IntPredicate positions) {

@@ -31,7 +31,9 @@ public final class StagedOperator implements Operator {
         ExecutionContext context = frame.context();
         Stages stages = context.stages();
         // The other nodes do not know what the transaction wrote.
-        if (stages != null && !context.transaction().hasWrites()) {
+        if (stages != null
+                && !context.transaction().hasWrites()
+                && !readsOnlyReferenceTables(node.input())) {
             Gateway gateway = new Gateway();
             rows = stages.run(node, gateway, context);
             if (rows != null) {
@@ -42,6 +44,14 @@ public final class StagedOperator implements Operator {
             instead = frame.operator(node.input());
             instead.open();
         }
+    }
+
+    private static boolean readsOnlyReferenceTables(PlanNode step) {
+        return switch (step) {
+            case PlanNode.Gather gather -> readsOnlyReferenceTables(gather.scan());
+            case PlanNode.Scan scan -> scan.table().table().isReference();
+            default -> step.inputs().stream().allMatch(StagedOperator::readsOnlyReferenceTables);
+        };
     }
 
     private final class Gateway implements Stages.Gateway {

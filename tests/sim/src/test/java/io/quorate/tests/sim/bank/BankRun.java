@@ -10,6 +10,7 @@ import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.LeaderMover;
+import io.quorate.tests.sim.ReferencePrefixes;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
 import io.quorate.tests.sim.slices.MovingSlices;
@@ -19,11 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a bank on a cluster of three nodes, under faults drawn from the seed: clients on every
 /// node move money, count it and use registers, and die with their node. In one run of four the keys are a co-location group with
-/// [moving slices][MovingSlices].
+/// [moving slices][MovingSlices]. In one run of five, each account and register is a reference table.
 final class BankRun implements AutoCloseable {
     private static final Duration OPENING_MAX = Duration.ofSeconds(30);
     private static final Duration FAULTS_LAST = Duration.ofSeconds(6);
@@ -165,6 +167,14 @@ final class BankRun implements AutoCloseable {
 
     /// In each life of a node.
     private void startNode(Cluster.Node node) {
+        if (world.seed() % 5 == 2) {
+            new ReferencePrefixes(
+                            Stream.concat(
+                                            BankKeys.accounts().stream(),
+                                            BankKeys.registers().stream())
+                                    .toList())
+                    .start(node);
+        }
         if (hasSlices) {
             node.raft().regionPlacement().follow(() -> GROUP);
         }

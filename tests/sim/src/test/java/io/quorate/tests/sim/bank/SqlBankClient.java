@@ -63,6 +63,10 @@ final class SqlBankClient {
         }
     }
 
+    void makeAccountsAReferenceTable() {
+        sql.execute("ALTER TABLE account SET (reference)");
+    }
+
     void makeAndDropATable() {
         sql.execute("CREATE TABLE gone (id INT PRIMARY KEY)");
         sql.execute("INSERT INTO gone VALUES (1), (2)");

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// The bank in SQL: sessions on every node of a cluster, under faults drawn from the seed. In every other run the tables are a
-/// co-location group with [moving slices][MovingSlices].
+/// co-location group with [moving slices][MovingSlices]. In one run of three, the accounts are a reference table.
 final class SqlRun implements AutoCloseable {
     private static final Duration OPENING_MAX = Duration.ofSeconds(30);
     private static final Duration FAULTS_LAST = Duration.ofSeconds(6);
@@ -84,6 +84,9 @@ final class SqlRun implements AutoCloseable {
         assertThat(world.runUntil(cluster::isOpen, OPENING_MAX)).as("the nodes open").isTrue();
         Cluster.Node first = cluster.node(Cluster.NODES.getFirst());
         world.run(first.env(), () -> client(first, "opening").open(hasSlices));
+        if (world.seed() % 3 == 2) {
+            world.run(first.env(), () -> client(first, "copying").makeAccountsAReferenceTable());
+        }
         open = true;
         for (NodeId id : Cluster.NODES) {
             Cluster.Node node = cluster.node(id);

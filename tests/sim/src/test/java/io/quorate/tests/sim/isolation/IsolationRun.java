@@ -17,6 +17,7 @@ import io.quorate.sim.check.Anomaly;
 import io.quorate.tests.sim.Administrator;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.LeaderMover;
+import io.quorate.tests.sim.ReferencePrefixes;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
@@ -30,7 +31,7 @@ import java.util.List;
 
 /// List appends at SERIALIZABLE and at REPEATABLE READ, and foreign key locks, under faults drawn from the seed.
 /// Meanwhile regions split and leaders move; in one run of four a node joins and is given replicas. In one run of six the keys
-/// are a co-location group with [moving slices][MovingSlices] instead.
+/// are a co-location group with [moving slices][MovingSlices] instead. In one run of five, each list and parent is a reference table.
 final class IsolationRun {
     private static final Duration FAULTS_LAST = Duration.ofSeconds(3);
     private static final NodeId SPARE = new NodeId(4);
@@ -59,8 +60,13 @@ final class IsolationRun {
     /// @param committed at SERIALIZABLE
     /// @param hasWriteSkew at REPEATABLE READ
     /// @param movedReplicas whether the node that joined got some
+    /// @param copyReads of reference tables
     record Outcome(
-            long committed, boolean hasWriteSkew, boolean movedReplicas, SliceChanges slices) {}
+            long committed,
+            boolean hasWriteSkew,
+            boolean movedReplicas,
+            SliceChanges slices,
+            long copyReads) {}
 
     static Outcome run(long seed) {
         try (SimWorld world = new SimWorld(seed)) {
@@ -121,11 +127,19 @@ final class IsolationRun {
                                                                 "quorate_raftstore_voting_replicas_count",
                                                                 0L)
                                                 > 0);
-        return new Outcome(serializable.committed(), !allowed.isEmpty(), moved, slices);
+        return new Outcome(
+                serializable.committed(),
+                !allowed.isEmpty(),
+                moved,
+                slices,
+                cluster.everCounted("quorate_txn_reference_local_reads_total"));
     }
 
     /// In each life of a node.
     private void startWorkers(Cluster.Node node) {
+        if (world.seed() % 5 == 4) {
+            referenceTables().start(node);
+        }
         if (hasSlices) {
             node.raft().regionPlacement().follow(() -> GROUP);
         }
@@ -155,6 +169,18 @@ final class IsolationRun {
             started.add(reshaper(node));
         }
         workers.started(node.id(), started);
+    }
+
+    private ReferencePrefixes referenceTables() {
+        List<ByteSlice> keys = new ArrayList<>();
+        for (int list = 0; list < AppendClient.LISTS; list++) {
+            keys.add(serializable.key(list));
+            keys.add(repeatable.key(list));
+        }
+        for (int parent = 0; parent < ForeignKeyClient.PARENTS; parent++) {
+            keys.add(ForeignKeyClient.parent(parent));
+        }
+        return new ReferencePrefixes(keys);
     }
 
     private Worker reshaper(Cluster.Node node) {

@@ -17,11 +17,13 @@ class IsolationSimTest {
         LongAdder committed = new LongAdder();
         LongAdder skewed = new LongAdder();
         LongAdder moved = new LongAdder();
+        LongAdder copyReads = new LongAdder();
         AtomicReference<SliceChanges> slices = new AtomicReference<>(SliceChanges.NONE);
         new SeedRunner(12, 1_000)
                 .run(seed -> {
                     IsolationRun.Outcome outcome = IsolationRun.run(seed);
                     runs.increment();
+                    copyReads.add(outcome.copyReads());
                     committed.add(outcome.committed());
                     skewed.add(outcome.hasWriteSkew() ? 1 : 0);
                     moved.add(outcome.movedReplicas() ? 1 : 0);
@@ -32,6 +34,9 @@ class IsolationSimTest {
                 "%s runs: %s serializable commits and no anomaly; write skew at REPEATABLE READ in %s runs; replicas moved in %s%n",
                 runs, committed, skewed, moved);
         assertThat(committed.sum()).isPositive();
+        if (runs.sum() >= 10) {
+            assertThat(copyReads.sum()).as("reads of copies").isPositive();
+        }
         if (runs.sum() > 1) {
             assertThat(skewed.sum()).as("runs with write skew").isPositive();
         }

@@ -36,6 +36,11 @@ class MixedSimTest {
     }
 
     @Test
+    void copiesOfReferenceTablesAreNeverStale() {
+        run(ReferenceRun::run);
+    }
+
+    @Test
     void anAuditTrailEqualsTheHistory() {
         run(100, AuditRun::run);
     }

@@ -52,7 +52,8 @@ final class Features {
                     new Feature(0.25, SharedStateFeatures::sequenceChanges),
                     new Feature(0.25, SharedStateFeatures::sharedLargeObject),
                     new Feature(0.3, SharedStateFeatures::transactionIds),
-                    new Feature(0.2, SharedStateFeatures::openWriters));
+                    new Feature(0.2, SharedStateFeatures::openWriters),
+                    new Feature(0.3, Features::referenceTables));
 
     private Features() {}
 
@@ -577,6 +578,15 @@ final class Features {
         }
         g.schema.placement().replaceAll(sql -> sql.replaceFirst("SPLIT AT .*", "SPLIT AT BUCKETS"));
         g.schema.placement().addAll(0, sharding);
+    }
+
+    /// `p` is the parent of most foreign keys.
+    private static void referenceTables(Grammar g) {
+        for (String table : g.chance(0.5) ? List.of("p") : g.tables) {
+            g.schema
+                    .placement()
+                    .add(Schema.referenceSql(g.partitioned.contains(table) ? table + "1" : table));
+        }
     }
 
     private static void operator(Grammar g) {

@@ -133,6 +133,18 @@ final class Runner {
                 require(sessions.get(i), wanted.get(i).sql(isQuorate));
             }
         }
+        if (isQuorate && schema.hasReferenceTables()) {
+            loadCopies();
+        }
+    }
+
+    /// The reset has revoked the nodes' copies of the reference tables. A read starts a new load.
+    private void loadCopies() {
+        require(observer, "SELECT pg_sleep(0.6)");
+        for (Connection session : sessions) {
+            schema.tables().forEach(table -> require(session, Schema.rowsSql(table)));
+        }
+        require(observer, "SELECT pg_sleep(0.1)");
     }
 
     /// Returns when each running statement has ended or waits for a session's next turn. A deadlock is left to the database.

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 ///
 /// @param tables referenced tables come first
 /// @param definitions the DDL
-/// @param placement statements that only Quorate runs: hash-sharding, splits and leader transfers
+/// @param placement statements that only Quorate runs: hash-sharding, reference tables, splits and leader transfers
 /// @param inserts the statements that add the first rows
 /// @param probes queries for the final state of objects other than tables
 record Schema(
@@ -20,6 +20,8 @@ record Schema(
         List<String> probes) {
     /// The undo of a change after which the whole schema must be created again.
     static final String REINSTALL = "reinstall";
+
+    private static final String SET_REFERENCE = " SET (reference)";
 
     static Schema empty() {
         return new Schema(
@@ -50,6 +52,14 @@ record Schema(
 
     static String rowsSql(String table) {
         return "SELECT id, r, u, n FROM " + table + " ORDER BY 1, 2, 3, 4";
+    }
+
+    static String referenceSql(String table) {
+        return "ALTER TABLE " + table + SET_REFERENCE;
+    }
+
+    boolean hasReferenceTables() {
+        return placement.stream().anyMatch(sql -> sql.endsWith(SET_REFERENCE));
     }
 
     String checkSql() {

@@ -1,0 +1,91 @@
+package io.quorate.sql.ddl.schema;
+
+import io.quorate.common.internal.PersistentTreeMap.Change;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.row.Keys;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.ReferenceTable;
+import io.quorate.txn.internal.ReferenceTables;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Tells the transaction layer which keys belong to reference tables.
+public final class ReferenceCatalog implements ReferenceTables.Source {
+    private final SchemaManager schemas;
+    private volatile @Nullable Derived last;
+
+    private record Derived(
+            Catalog catalog, Map<Long, ReferenceTable> byOid, ReferenceTables tables) {}
+
+    public ReferenceCatalog(SchemaManager schemas) {
+        this.schemas = schemas;
+    }
+
+    @Override
+    public ReferenceTables current() {
+        Derived known = last;
+        Catalog catalog = schemas.leases().current();
+        if (catalog == null) {
+            return ReferenceTables.NONE;
+        }
+        if (known == null || known.catalog().version() != catalog.version()) {
+            known = derive(catalog, known);
+            last = known;
+        }
+        return known.tables();
+    }
+
+    @Override
+    public @Nullable ReferenceTable at(Timestamp snapshot, long id) {
+        return definitionOf(schemas.catalogAt(snapshot).table(id));
+    }
+
+    /// Tells a schema change's transaction of the tables that gain or lose the option, or whose rows move to other keys. A restored
+    /// table is left out, so that its size cannot fail the restore.
+    static void declareChanges(
+            Catalog before, Catalog after, SchemaLoads loads, InternalTransaction transaction) {
+        for (Change<Long, TableDescriptor> change : after.tablesChangedSince(before)) {
+            ReferenceTable old = definitionOf(change.before());
+            ReferenceTable now = definitionOf(change.after());
+            if (!Objects.equals(old == null ? null : old.rows(), now == null ? null : now.rows())
+                    && (change.before() != null || loads.hasCreated(change.key()))) {
+                transaction.redefineReferenceTable(change.key(), now);
+            }
+        }
+    }
+
+    private static Derived derive(Catalog catalog, @Nullable Derived earlier) {
+        Map<Long, ReferenceTable> byOid = new TreeMap<>();
+        if (earlier == null) {
+            catalog.tables()
+                    .forEach(table -> byOid.compute(table.oid(), (_, _) -> definitionOf(table)));
+        } else {
+            byOid.putAll(earlier.byOid());
+            for (Change<Long, TableDescriptor> change :
+                    catalog.tablesChangedSince(earlier.catalog())) {
+                byOid.compute(change.key(), (_, _) -> definitionOf(change.after()));
+            }
+        }
+        return new Derived(catalog, byOid, new ReferenceTables(byOid.values()));
+    }
+
+    private static @Nullable ReferenceTable definitionOf(@Nullable TableDescriptor table) {
+        if (table == null || !table.isReference()) {
+            return null;
+        }
+        return new ReferenceTable(
+                table.oid(),
+                table.name(),
+                table.indexes().stream()
+                        .map(index ->
+                                new ReferenceTable.Index(
+                                        Keys.ofIndex(table, index),
+                                        index.isValid(),
+                                        index.unique()))
+                        .toList());
+    }
+}

@@ -1,0 +1,9 @@
+/// Reference tables: each node's copies of them, and what a transaction does to keep those current.
+///
+/// A node reads its copy, and grants KEY SHARE on its keys, only under a read lease. A transaction revokes all leases of a table
+/// before it commits a write to it, or locks one of its keys for UPDATE. Without a lease the table is used like any other. See
+/// `docs/internals/reference-tables.md`.
+@NullMarked
+package io.quorate.txn.reference;
+
+import org.jspecify.annotations.NullMarked;
