@@ -27,6 +27,7 @@ public enum Prerequisite {
     TEXTS,
     CHROMIUM,
     CC,
+    SPIN,
     MOUNT,
     COMPOSE;
 
