@@ -29,7 +29,7 @@ record CallBatch(RegionStore store, ReplicaContext context) {
         asked.forEach(call -> parts.add(new Part(call)));
         Deadline deadline = Deadline.in(env, timeoutNanos);
         List<Supplier<RegionReply>> slow = new ArrayList<>(0);
-        ProposalBatch proposals = new ProposalBatch(context.deferred());
+        ProposalBatch proposals = new ProposalBatch(context.proposals());
         try {
             for (Part part : parts) {
                 if (!part.stage(proposals, deadline)) {
@@ -37,11 +37,7 @@ record CallBatch(RegionStore store, ReplicaContext context) {
                 }
             }
         } finally {
-            if (slow.isEmpty()) {
-                proposals.submit();
-            } else {
-                proposals.submitNow();
-            }
+            proposals.submit();
         }
         // The regions wait for their Raft rounds at the same time.
         List<RoundTrips> forks = parts.stream().map(_ -> RoundTrips.fork()).toList();

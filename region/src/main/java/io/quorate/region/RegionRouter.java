@@ -9,10 +9,12 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Parallel;
 import io.quorate.common.env.Priority;
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.admission.WriteAdmission;
 import io.quorate.region.admission.WriteCost;
 import io.quorate.region.api.KeyError;
@@ -31,6 +33,7 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionStatus;
 import io.quorate.region.api.StaleSnapshot;
+import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.internal.KnownRoutes;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCallCodec;
@@ -42,11 +45,13 @@ import io.quorate.region.route.RegionServices;
 import io.quorate.region.route.RegionSurvey;
 import io.quorate.region.route.RouteCache;
 import io.quorate.region.split.PreSplitter;
+import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -165,6 +170,39 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         }
         Parallel.all(callerEnv, name, width, work);
         return members.stream().map(Member::result).toList();
+    }
+
+    @Override
+    public boolean sendCommitNotices(Timestamp start, Timestamp commit, List<ByteSlice> keys) {
+        if (!ClusterFeature.COMMIT_NOTICES.isActive(env) || !env.allows(Shortcut.COMMIT_NOTICE)) {
+            return false;
+        }
+        Map<NodeId, List<CommitNotice.Part>> byLeader = new TreeMap<>();
+        int from = 0;
+        while (from < keys.size()) {
+            RegionLocation route = cache.find(keys.get(from));
+            if (route == null || route.leader() == null) {
+                return false;
+            }
+            int to = from + 1;
+            while (to < keys.size() && route.region().range().contains(keys.get(to))) {
+                to++;
+            }
+            byLeader.computeIfAbsent(route.leader(), _ -> new ArrayList<>())
+                    .add(
+                            new CommitNotice.Part(
+                                    route.region().id(), List.copyOf(keys.subList(from, to))));
+            from = to;
+        }
+        byLeader.forEach((leader, parts) -> {
+            CommitNotice notice = new CommitNotice(start, commit, parts);
+            if (local != null && leader.equals(env.node())) {
+                local.receive(notice);
+            } else {
+                env.network().send(leader, CommitNotice.TOPIC, notice);
+            }
+        });
+        return true;
     }
 
     @Override

@@ -41,6 +41,7 @@ import io.quorate.region.cache.RowCache;
 import io.quorate.region.closed.ClosedRecorder;
 import io.quorate.region.closed.QuietRegions;
 import io.quorate.region.closed.TimestampCloser;
+import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCallCodec;
@@ -53,7 +54,6 @@ import io.quorate.region.maintenance.StoreMaintenance;
 import io.quorate.region.merge.Neighbour;
 import io.quorate.region.merge.ReshapeRequest;
 import io.quorate.region.mvcc.RecordTimes;
-import io.quorate.region.replica.DeferredProposals;
 import io.quorate.region.replica.ProposalBatch;
 import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.replica.ReplicaContext;
@@ -111,6 +111,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final EngineMonitor monitor;
     private final ClosedRecorder recorder;
     private final TimestampCloser closer;
+    private final CommitNotices notices;
+    private final StrayDecisions strays;
     private final StoreMaintenance maintenance;
     private final WriteAdmission admission;
     private final StoreRanges ranges;
@@ -158,6 +160,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         merged = new MergedReplicas(engine, ranges, this::mergedAway);
         this.oracle = oracle;
         birth = new StoreBirth(engine);
+        strays = new StrayDecisions(env);
         flushLoop = new FlushLoop(env, engine, options, this::refreshDurableIndexes);
         // A flush lets the log before it go.
         monitor = new EngineMonitor(env, engine, groups.diskReserve(), flushLoop::flushSoon);
@@ -189,10 +192,12 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         options.garbageMin(),
                         groups.changes(),
                         groups.requests(),
-                        new DeferredProposals(env, groups::propose),
+                        groups::propose,
+                        strays::commit,
                         new AtomicLong());
         recorder = new ClosedRecorder(env, groups);
         closer = new TimestampCloser(context, replicas, recorder);
+        notices = new CommitNotices(context, replicas);
         maintenance = new StoreMaintenance(env, groups, engine, replicas, this::resignAndDrop);
         components.onStop(this::closeReplicas);
     }
@@ -223,6 +228,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         components.start(monitor::start, monitor::stop);
         components.start(() -> admission.start(replicas::get), admission::stop);
         components.start(reclaimLoop::start, reclaimLoop::stop);
+        components.start(notices::start, notices::stop);
         components.start(this::serve, this::stopServing);
     }
 
@@ -254,6 +260,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 .serve(
                         RegionServices.BATCH,
                         (_, calls) -> executeAll(calls, RegionServices.BATCH_NANOS));
+        env.network().listen(CommitNotice.TOPIC, (_, notice) -> notices.receive(notice, false));
         env.network().serve(RegionServices.LOCATE, (_, range) -> locate(range));
         env.network().serve(RegionServices.READ_INDEX, (_, request) -> readIndex(request));
         QuietRegions quiet = new QuietRegions(context, replicas);
@@ -286,6 +293,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
 
         KeyGroups current = key -> keyGroups.startOf(key);
         RegionRouter router = new RegionRouter(env, this, management.nodes(), management, current);
+        components.start(() -> strays.start(router), strays::stop);
         repeat(
                 "region-admission",
                 WriteAdmission.ROUND_NANOS,
@@ -436,6 +444,11 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         }
     }
 
+    @Override
+    public void receive(CommitNotice notice) {
+        notices.receive(notice, true);
+    }
+
     /// See [RegionReplica#stage]. Null where the call has to be [executed][#execute].
     @Nullable Supplier<RegionReply> stage(RegionCall call, ProposalBatch batch, Deadline deadline) {
         RegionRequest request = call.request();
@@ -550,13 +563,13 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
 
     private long readIndex(ReadIndexRequest request) {
         RegionReplica replica = replicas.get(request.header().region());
-        return replica == null
-                ? 0
-                : replica.readIndex(
-                        request.header(),
-                        request.range(),
-                        request.read(),
-                        Deadline.in(env, READ_INDEX_NANOS));
+        if (replica == null) {
+            return 0;
+        }
+        Deadline deadline = Deadline.in(env, READ_INDEX_NANOS);
+        // The follower learns decisions only from the log.
+        replica.logDecided(request.range(), request.read(), deadline);
+        return replica.readIndex(request.header(), request.range(), request.read(), deadline);
     }
 
     private List<RegionStatus> status(KeyRange range) {

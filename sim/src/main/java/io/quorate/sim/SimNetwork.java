@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// What lies between the machines: how well each link works, and which are cut. Nodes reach it
 /// through their [Network].
@@ -40,6 +41,7 @@ public final class SimNetwork {
     private LinkQuality quality = LinkQuality.GOOD;
     private long bytesPerSecond;
     private boolean resetsConnections;
+    private Predicate<Object> losesMessage = _ -> false;
 
     private record Link(NodeId from, NodeId to) implements Comparable<Link> {
         @Override
@@ -99,6 +101,11 @@ public final class SimNetwork {
                 cut(other, one);
             }
         }
+    }
+
+    /// From now on each message of a topic is lost if it passes this test, which replaces the one before. [#heal] keeps it.
+    public void loseMessages(Predicate<Object> test) {
+        losesMessage = test;
     }
 
     /// Undoes every cut and every quality of single links.
@@ -175,7 +182,7 @@ public final class SimNetwork {
 
     <M> void message(NodeId from, NodeId to, Network.Topic<M> topic, M message) {
         traced(Kind.SEND, topic.name(), from, to);
-        if (lost(from, to)) {
+        if (losesMessage.test(message) || lost(from, to)) {
             return;
         }
         M received = overTheWire(from, to, topic.messages(), message);

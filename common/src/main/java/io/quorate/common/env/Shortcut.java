@@ -28,5 +28,7 @@ public enum Shortcut {
     /// A READ COMMITTED statement reads at the last timestamp that its node has seen.
     RECENT_SNAPSHOT,
     /// A READ COMMITTED transaction that begins with the lock of one row takes a spare timestamp as its start.
-    SPARE_START
+    SPARE_START,
+    /// The second phase of an async commit is a notice.
+    COMMIT_NOTICE
 }

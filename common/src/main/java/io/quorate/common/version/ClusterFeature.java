@@ -22,6 +22,7 @@ public enum ClusterFeature {
     CONVERTED_ROOTS(5, "a conversion of partitions that are published as one table"),
     LONG_LEASE_GRACE(5, "a schema lease with a grace of a second"),
     REFERENCE_TABLES(5, "a reference table"),
+    COMMIT_NOTICES(5, "a notice of a commit"),
     ;
 
     private final int since;

@@ -49,8 +49,8 @@ public final class CommitCommand implements WriteCommand {
     }
 
     @Override
-    public boolean onlyCleansUp() {
-        return isAsync;
+    public boolean resolvesLocks() {
+        return true;
     }
 
     @Override

@@ -117,7 +117,7 @@ public final class PrewriteCommand implements WriteCommand {
                         ? null
                         : target.locks().blocking(request.start(), mutation.mode());
         if (blocking != null) {
-            if (mutation.pessimistic() && own == null) {
+            if (mutation.pessimistic() && own == null && !mayBePredecessor(blocking, mutation)) {
                 // Whoever holds the key now took it after our lock was lost.
                 return new KeyError.PessimisticLockNotFound(mutation.key());
             }
@@ -144,6 +144,13 @@ public final class PrewriteCommand implements WriteCommand {
                 mutation.mustNotExist(),
                 mutation.conflictFloor(),
                 mutation.mode());
+    }
+
+    /// Whether the lock may have been decided before this transaction locked the key. A new leader has lost that decision too,
+    /// so the lock has to be resolved. Its commit timestamp then tells whether there is a conflict.
+    private static boolean mayBePredecessor(LockInfo lock, Mutation mutation) {
+        return lock.protocol() == CommitProtocol.ASYNC
+                && !lock.minCommit().isAfter(mutation.conflictFloor());
     }
 
     /// Whether there was nothing newer than the floor when the key was locked, and hence is nothing now.

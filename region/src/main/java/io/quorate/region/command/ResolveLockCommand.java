@@ -25,6 +25,11 @@ public final class ResolveLockCommand implements WriteCommand {
     }
 
     @Override
+    public boolean resolvesLocks() {
+        return true;
+    }
+
+    @Override
     public Outcome evaluate(MvccReader reader) {
         TxnWrites writes = new TxnWrites(reader);
         Timestamp commit = request.commit();

@@ -50,8 +50,9 @@ public interface WriteCommand {
         return null;
     }
 
-    /// After [#evaluate]: whether its writes only clean up after a commit, so that its sender does not wait for them.
-    default boolean onlyCleansUp() {
+    /// Whether its reply says that locks are gone for good. The decided locks of its keys are then logged even if it writes
+    /// nothing itself: garbage collection may go on to delete the records from which they could be decided again.
+    default boolean resolvesLocks() {
         return false;
     }
 

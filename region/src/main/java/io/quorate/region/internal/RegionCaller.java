@@ -6,6 +6,7 @@ import io.quorate.common.env.Parallel;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionHeader;
+import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -36,6 +37,14 @@ public interface RegionCaller {
             work.add(() -> task.run(first));
         }
         return Parallel.all(env, name, width, work);
+    }
+
+    /// Tells the leaders of an async commit's keys that it has succeeded, and waits for nothing.
+    ///
+    /// @param keys in ascending order
+    /// @return false if it has sent nothing, and the caller has to commit the keys by requests
+    default boolean sendCommitNotices(Timestamp start, Timestamp commit, List<ByteSlice> keys) {
+        return false;
     }
 
     /// Whether a call for this key is expected to run on the caller's thread. Only a hint.

@@ -6,7 +6,6 @@ import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.cache.CachedRange;
 import io.quorate.region.cache.ReplicaCache;
-import io.quorate.region.skip.SkippingCursor;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +23,6 @@ final class FillingScan {
     private static final int NEWER_KEYS_MAX = 16;
 
     private final RangeScan scan;
-    private final SkippingCursor cursor;
     private final KeyRange range;
     private final Timestamp read;
     private final RowPrograms.Run run;
@@ -47,7 +45,6 @@ final class FillingScan {
             BooleanSupplier hasTime,
             ReplicaCache.Fill fill) {
         this.scan = scan;
-        this.cursor = scan.cursor();
         this.range = range;
         this.read = read;
         this.run = run;
@@ -59,8 +56,8 @@ final class FillingScan {
     ///
     /// @param outdated of the entry that the new ones replace; null if there is none
     ProgramFeed.Fed feed(int keysMax, RowPrograms.@Nullable Memo outdated) {
-        cursor.begin();
-        ByteSlice at = cursor.valid() ? range.start() : null;
+        scan.begin();
+        ByteSlice at = scan.hasNext() ? range.start() : null;
         while (at != null) {
             at = feedEntry(at, Math.min(keysMax, ENTRY_KEYS_MAX), outdated);
             if (!wantsMore || !isInTime || work >= keysMax || !run.flush()) {
@@ -93,7 +90,7 @@ final class FillingScan {
         int newerKeys = 0;
         long bytes = 0;
         do {
-            key = cursor.key();
+            key = scan.nextKey();
             ByteSlice value = scan.visit(key);
             if (scan.newestOfKey()
                     .isAfter(read)) { // An old snapshot must not replace an entry by a much staler
@@ -115,18 +112,18 @@ final class FillingScan {
             if (++keys % KEYS_PER_PAUSE == 0) {
                 isInTime = hasTime.getAsBoolean();
             }
-        } while (keys < keysMax && bytes < ENTRY_BYTES_MAX && wantsMore && cursor.valid());
+        } while (keys < keysMax && bytes < ENTRY_BYTES_MAX && wantsMore && scan.hasNext());
         if (keys < KEYS_PER_PAUSE && bytes >= ENTRY_BYTES_MAX) {
             isInTime = hasTime.getAsBoolean();
         }
         int cost = keys + (int) (bytes / ProgramFeed.BYTES_PER_KEY);
         work += cost;
-        ByteSlice next = wantsMore && !cursor.valid() ? null : key.successor();
+        ByteSlice next = wantsMore && !scan.hasNext() ? null : key.successor();
         if (caches && fill.isWorth(cost)) {
             RowPrograms.Memo memo = outdated == null ? run.memo(null) : run.memoReplacing(outdated);
             if (memo != null) {
                 // An older reader may see rows in a span that was jumped.
-                newest = Timestamp.max(newest, cursor.newestSkipped());
+                newest = Timestamp.max(newest, scan.newestSkipped());
                 KeyRange filled = new KeyRange(from, next == null ? range.end() : next);
                 entries.add(fill.pack(new ReplicaCache.Candidate(filled, rowKeys, newest, memo)));
             }

@@ -66,10 +66,10 @@ record KeyHead(
     MvccReader.@Nullable Seen seenBy(ByteSlice key, ReadView view) {
         if (locks != null) {
             LockRecord lock = LockRecord.decode(locks);
-            if (view.isBlockedBy(lock)) {
+            if (view.isBlockedBy(key, lock)) {
                 return new MvccReader.Seen(lock.info(key), null);
             }
-            if (view.seesThrough(lock)) {
+            if (view.seesThrough(key, lock)) {
                 WriteRecord record = completed(WriteRecord.committing(lock));
                 return record.kind() == WriteRecord.Kind.PUT && record.shortValue() == null
                         ? null

@@ -43,6 +43,7 @@ public final class MvccReader implements AutoCloseable {
     private final KeyRecords records;
     private final Retention retention;
     private final @Nullable HeldLocks held;
+    private final AssumedCommits assumed = new AssumedCommits();
 
     private Map<ByteSlice, KeyHead> heads = Map.of();
 
@@ -114,7 +115,12 @@ public final class MvccReader implements AutoCloseable {
         }
     }
 
-    /// The entry of the key's newest PUT or DELETE.
+    /// Shows a key to commands as if the commit of one of its locks were in the snapshot.
+    public void assume(ByteSlice key, EngineBatch commit) {
+        assumed.add(key, commit);
+    }
+
+    /// The entry of the key's newest PUT or DELETE in the snapshot.
     private @Nullable ByteSlice newestChange(ByteSlice key) {
         KeyHead head = heads.get(key);
         if (head != null) {
@@ -148,7 +154,7 @@ public final class MvccReader implements AutoCloseable {
 
     /// All locks of a key; only for who may write.
     public KeyLocks locks(ByteSlice key) {
-        ByteSlice bytes = storedLocks(key);
+        ByteSlice bytes = assumed.locks(key, storedLocks(key));
         return new KeyLocks(
                 key, bytes == null ? List.of() : LockRecord.decodeAll(bytes), held().get(key));
     }
@@ -187,12 +193,12 @@ public final class MvccReader implements AutoCloseable {
 
     public Seen look(ByteSlice key, ReadView view) {
         LockRecord lock = lock(key);
-        if (lock != null && view.isBlockedBy(lock)) {
+        if (lock != null && view.isBlockedBy(key, lock)) {
             return new Seen(lock.info(key), null);
         }
         return new Seen(
                 null,
-                lock != null && view.seesThrough(lock)
+                lock != null && view.seesThrough(key, lock)
                         ? snapshot.value(key, WriteRecord.committing(lock))
                         : valueAt(key, view.read()));
     }
@@ -222,9 +228,8 @@ public final class MvccReader implements AutoCloseable {
 
     private @Nullable ByteSlice changeAt(ByteSlice key, Timestamp at) {
         ByteSlice newest = newestChange(key);
-        return newest != null && NewestSection.commit(newest).isAfter(at)
-                ? records.olderChangeAt(key, at)
-                : newest;
+        boolean isTooNew = newest != null && NewestSection.commit(newest).isAfter(at);
+        return assumed.changeAt(key, at, isTooNew ? records.olderChangeAt(key, at) : newest);
     }
 
     /// The versions that a command's changes replace, for its log entry: replicas then need not read them. The keys must stay
@@ -252,12 +257,13 @@ public final class MvccReader implements AutoCloseable {
     private @Nullable ByteSlice shortPredecessor(ByteSlice versionKey) {
         ByteSlice key = VersionKey.userKey(versionKey);
         KeyHead head = heads.get(key);
-        ByteSlice entry =
+        ByteSlice stored =
                 head != null
                         ? head.change()
                         : absent.contains(key) ? null : records.changeAt(key, Timestamp.MAX);
-        if (entry != null
-                && !NewestSection.commit(entry).isBefore(VersionKey.timestamp(versionKey))) {
+        Timestamp commit = VersionKey.timestamp(versionKey);
+        ByteSlice entry = assumed.changeAt(key, new Timestamp(commit.value() - 1), stored);
+        if (entry != null && !NewestSection.commit(entry).isBefore(commit)) {
             return null;
         }
         if (entry == null || WriteRecord.isDeletion(NewestSection.record(entry))) {
@@ -295,33 +301,40 @@ public final class MvccReader implements AutoCloseable {
 
     /// The newest value, locks aside.
     public @Nullable ByteSlice newestValue(ByteSlice key) {
-        return snapshot.value(key, newestChange(key));
+        return valueAt(key, Timestamp.MAX);
     }
 
     /// The newest commit after `floor`, of a mere lock too, that conflicts with a mode. A put conflicts with
     /// KEY SHARE only if the key had no value at `floor`.
     public @Nullable Version conflictAfter(ByteSlice key, Timestamp floor, RowLock mode) {
         Timestamp bound = bound(key);
-        if (!bound.isAfter(floor)) {
+        if (!bound.isAfter(floor) && !assumed.has(key)) {
             return null;
         }
+        Version stored = bound.isAfter(floor) ? storedConflict(key, floor, bound, mode) : null;
+        Timestamp above = stored == null ? floor : stored.at();
+        Version newer =
+                assumed.find(key, each -> each.at().isAfter(above) && conflicts(each, mode));
+        if (newer != null || stored != null) {
+            return newer == null ? stored : newer;
+        }
+        ByteSlice change = changeAt(key, Timestamp.MAX);
+        return change != null
+                        && NewestSection.commit(change).isAfter(floor)
+                        && valueAt(key, floor) == null
+                ? NewestSection.version(change)
+                : null;
+    }
+
+    private @Nullable Version storedConflict(
+            ByteSlice key, Timestamp floor, Timestamp bound, RowLock mode) {
         ByteSlice entry = newestChange(key);
         Version change = entry == null ? null : NewestSection.version(entry);
         if (change != null && change.at().equals(bound) && conflicts(change, mode)) {
             return change;
         }
-        Version conflict =
-                records.find(
-                        key,
-                        entry,
-                        new Timestamp(floor.value() + 1),
-                        version -> conflicts(version, mode));
-        if (conflict != null) {
-            return conflict;
-        }
-        return change != null && change.at().isAfter(floor) && valueAt(key, floor) == null
-                ? change
-                : null;
+        return records.find(
+                key, entry, new Timestamp(floor.value() + 1), version -> conflicts(version, mode));
     }
 
     private static boolean conflicts(Version version, RowLock mode) {
@@ -330,6 +343,10 @@ public final class MvccReader implements AutoCloseable {
 
     /// The record that stands at exactly that timestamp.
     public @Nullable WriteRecord recordAt(ByteSlice key, Timestamp at) {
+        Version decided = assumed.find(key, version -> version.at().equals(at));
+        if (decided != null) {
+            return decided.record();
+        }
         if (bound(key).isBefore(at)) {
             return null;
         }
@@ -345,6 +362,10 @@ public final class MvccReader implements AutoCloseable {
 
     /// What the transaction that started at `start` left on the key: its commit or its rollback.
     public @Nullable Version recordOf(ByteSlice key, Timestamp start) {
+        Version decided = assumed.find(key, version -> version.record().isOf(start));
+        if (decided != null) {
+            return decided;
+        }
         if (times != null && times.startBound(VersionKey.prefix(key)).isBefore(start)) {
             return null;
         }

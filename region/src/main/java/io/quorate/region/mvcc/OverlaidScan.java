@@ -109,9 +109,9 @@ final class OverlaidScan {
                     break;
                 }
                 LockRecord lock = LockRecord.decode(locks.value());
-                if (view.isBlockedBy(lock)) {
+                if (view.isBlockedBy(locks.key(), lock)) {
                     locked.add(new Place(locks.key(), null, lock.info(locks.key())));
-                } else if (view.seesThrough(lock)) {
+                } else if (view.seesThrough(locks.key(), lock)) {
                     locked.add(
                             new Place(
                                     locks.key(),

@@ -5,12 +5,15 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.WriteRecord;
 import io.quorate.region.layout.KeyRecords;
 import io.quorate.region.layout.NewestSection;
 import io.quorate.region.skip.SkippingCursor;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.tso.api.Timestamp;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -22,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// them beyond that part would make every page of a table that was just written as dear as the table.
 ///
 /// It walks the newest change of each key, and looks into the history only where that is after the reader's timestamp. Keys
-/// without a row are reported to the [SkippingCursor], so that the next scan jumps them.
+/// without a row are reported to the [SkippingCursor], so that the next scan jumps them. The keys of [DecidedLocks] are
+/// merged into that walk, since a new row has only its lock.
 public final class RangeScan implements AutoCloseable {
 
     private final SkippingSnapshot snapshot;
@@ -32,6 +36,9 @@ public final class RangeScan implements AutoCloseable {
     private final SkippingCursor writes;
 
     private final KeyRecords history;
+
+    /// The keys with decided locks that are not visited yet, in the scan's direction.
+    private final ArrayDeque<ByteSlice> decidedKeys;
 
     /// Opened by the first [#front].
     private @Nullable SkippingCursor frontLocks;
@@ -49,6 +56,8 @@ public final class RangeScan implements AutoCloseable {
         this.reverse = reverse;
         writes = snapshot.versions(range, view.read(), reverse);
         history = new KeyRecords(snapshot.engine(), range);
+        List<ByteSlice> decided = view.decided().keysIn(range);
+        decidedKeys = new ArrayDeque<>(reverse ? decided.reversed() : decided);
     }
 
     /// What a scan found. Where a lock was met nothing else is told.
@@ -98,9 +107,30 @@ public final class RangeScan implements AutoCloseable {
         writes.close();
     }
 
-    /// Stands on the key that is [visited][#visit] next.
-    SkippingCursor cursor() {
-        return writes;
+    void begin() {
+        writes.begin();
+    }
+
+    boolean hasNext() {
+        return writes.valid() || !decidedKeys.isEmpty();
+    }
+
+    /// The key to [visit][#visit] next.
+    ByteSlice nextKey() {
+        ByteSlice decided = decidedKeys.peekFirst();
+        if (decided == null) {
+            return writes.key();
+        }
+        if (!writes.valid()) {
+            return decided;
+        }
+        int order = decided.compareTo(writes.key());
+        return (reverse ? order > 0 : order < 0) ? decided : writes.key();
+    }
+
+    /// See [SkippingCursor#newestSkipped].
+    Timestamp newestSkipped() {
+        return writes.newestSkipped();
     }
 
     Timestamp newestOfKey() {
@@ -117,7 +147,7 @@ public final class RangeScan implements AutoCloseable {
         }
         for (int keys = 0; keys < keysMax && writes.valid(); keys++) {
             ByteSlice key = writes.key();
-            places.accept(key, visit(key));
+            places.accept(key, visitVersions(key));
         }
         lookedUpTo = writes.valid() ? writes.key() : null;
         return lookedUpTo;
@@ -127,8 +157,8 @@ public final class RangeScan implements AutoCloseable {
         List<KeyValue> rows = new ArrayList<>();
         long bytes = 0;
         writes.begin();
-        while (writes.valid() && rows.size() < limit && bytes < bytesMax) {
-            ByteSlice key = writes.key();
+        while (hasNext() && rows.size() < limit && bytes < bytesMax) {
+            ByteSlice key = nextKey();
             ByteSlice value = visit(key);
             if (value != null) {
                 rows.add(new KeyValue(key, value));
@@ -146,7 +176,7 @@ public final class RangeScan implements AutoCloseable {
         if (blocking != null) {
             return page(blocking, rows, null);
         }
-        boolean isDone = !writes.valid() && firstBlocking(reverse ? before : after) == null;
+        boolean isDone = !hasNext() && firstBlocking(reverse ? before : after) == null;
         return page(null, rows, isDone ? null : behind);
     }
 
@@ -155,10 +185,13 @@ public final class RangeScan implements AutoCloseable {
         if (frontLocks == null || isBefore(writes, part.start())) {
             writes.beginAt(part.start());
         }
+        while (!decidedKeys.isEmpty() && decidedKeys.getFirst().compareTo(part.start()) < 0) {
+            decidedKeys.removeFirst();
+        }
         List<KeyValue> rows = new ArrayList<>();
         long bytes = 0;
-        while (rows.size() < limit && bytes < bytesMax && isBefore(writes, part.end())) {
-            ByteSlice key = writes.key();
+        while (rows.size() < limit && bytes < bytesMax && hasNextIn(part)) {
+            ByteSlice key = nextKey();
             ByteSlice value = visit(key);
             if (value != null) {
                 rows.add(new KeyValue(key, value));
@@ -173,12 +206,16 @@ public final class RangeScan implements AutoCloseable {
         }
         for (; isBefore(locks, part.end()); locks.passLock()) {
             LockRecord lock = LockRecord.decode(locks.value());
-            if (view.isBlockedBy(lock)) {
+            if (view.isBlockedBy(locks.key(), lock)) {
                 return new Page(lock.info(locks.key()), List.of(), null);
             }
         }
-        return new Page(
-                null, rows, isBefore(writes, part.end()) ? rows.getLast().key().successor() : null);
+        return new Page(null, rows, hasNextIn(part) ? rows.getLast().key().successor() : null);
+    }
+
+    private boolean hasNextIn(KeyRange part) {
+        ByteSlice end = part.end();
+        return hasNext() && (end == null || nextKey().compareTo(end) < 0);
     }
 
     private static boolean isBefore(SkippingCursor cursor, @Nullable ByteSlice end) {
@@ -201,7 +238,7 @@ public final class RangeScan implements AutoCloseable {
         try (SkippingCursor locks = snapshot.locks(read, reverse)) {
             for (locks.begin(); locks.valid(); locks.passLock()) {
                 LockRecord lock = LockRecord.decode(locks.value());
-                if (view.isBlockedBy(lock)) {
+                if (view.isBlockedBy(locks.key(), lock)) {
                     return lock.info(locks.key());
                 }
                 passed.accept(locks.key());
@@ -211,8 +248,23 @@ public final class RangeScan implements AutoCloseable {
         return null;
     }
 
-    /// The value of the key on which the cursor stands, or null. Leaves it on the next key.
+    /// The value of the [next key][#nextKey], or null. Moves past that key.
     @Nullable ByteSlice visit(ByteSlice key) {
+        if (decidedKeys.isEmpty() || !key.equals(decidedKeys.getFirst())) {
+            return visitVersions(key);
+        }
+        decidedKeys.removeFirst();
+        newestOfKey = Timestamp.ZERO;
+        ByteSlice stored = writes.valid() && key.equals(writes.key()) ? visitVersions(key) : null;
+        ByteSlice locks = snapshot.engine().get(Family.LOCK, key);
+        LockRecord lock = locks == null ? null : LockRecord.decode(locks);
+        return lock != null && view.seesThrough(key, lock)
+                ? snapshot.engine().value(key, WriteRecord.committing(lock))
+                : stored;
+    }
+
+    /// The value of the key on which the cursor stands, or null. Leaves it on the next key.
+    private @Nullable ByteSlice visitVersions(ByteSlice key) {
         Cancellation.step();
         ByteSlice newest = writes.value();
         newestOfKey = NewestSection.commit(newest);

@@ -4,7 +4,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
-import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StorageEngine.Family;
@@ -35,20 +34,24 @@ public final class SpanCheck {
             SkippingSnapshot snapshot,
             SkippingCursor writes,
             KeyRecords history,
-            RegionRequest.Validate request) {
+            RegionRequest.Validate request,
+            DecidedLocks decided) {
         this.snapshot = snapshot;
         this.writes = writes;
         this.history = history;
         this.request = request;
-        this.view = new ReadView(request.commit(), request.resolved());
+        this.view = new ReadView(request.commit(), request.resolved()).with(decided);
     }
 
     /// @param region holds the start of the first span
     public static RegionReply.Validated run(
-            SkippingSnapshot snapshot, KeyRange region, RegionRequest.Validate request) {
+            SkippingSnapshot snapshot,
+            KeyRange region,
+            RegionRequest.Validate request,
+            DecidedLocks decided) {
         try (SkippingCursor writes = snapshot.versions(region, request.snapshot(), false);
                 KeyRecords history = new KeyRecords(snapshot.engine(), region)) {
-            return new SpanCheck(snapshot, writes, history, request).checkAll(region);
+            return new SpanCheck(snapshot, writes, history, request, decided).checkAll(region);
         }
     }
 
@@ -63,9 +66,9 @@ public final class SpanCheck {
                 return versions;
             }
             ByteSlice end = versions.resumeAt() == null ? here.end() : versions.resumeAt();
-            LockInfo lock = firstLock(new KeyRange(span.start(), end));
-            if (lock != null) {
-                return new RegionReply.Validated(new KeyError.Locked(lock), null);
+            KeyError locked = checkLocks(new KeyRange(span.start(), end));
+            if (locked != null) {
+                return new RegionReply.Validated(locked, null);
             }
             if (!Objects.equals(end, span.end())) {
                 return new RegionReply.Validated(null, end);
@@ -106,16 +109,16 @@ public final class SpanCheck {
         return null;
     }
 
-    private @Nullable LockInfo firstLock(KeyRange span) {
+    private @Nullable KeyError checkLocks(KeyRange span) {
         if (span.start().successor().equals(span.end())) {
             ByteSlice bytes = snapshot.engine().get(Family.LOCK, span.start());
-            return bytes == null ? null : blocking(span.start(), bytes);
+            return bytes == null ? null : checkLock(span.start(), bytes);
         }
         try (SkippingCursor locks = snapshot.locks(span, false)) {
             for (locks.begin(); locks.valid(); locks.passLock()) {
-                LockInfo lock = blocking(locks.key(), locks.value());
-                if (lock != null) {
-                    return lock;
+                KeyError error = checkLock(locks.key(), locks.value());
+                if (error != null) {
+                    return error;
                 }
                 Cancellation.step();
             }
@@ -123,8 +126,15 @@ public final class SpanCheck {
         return null;
     }
 
-    private @Nullable LockInfo blocking(ByteSlice key, ByteSlice bytes) {
+    private @Nullable KeyError checkLock(ByteSlice key, ByteSlice bytes) {
         LockRecord lock = LockRecord.decode(bytes);
-        return !lock.belongsTo(request.start()) && view.isBlockedBy(lock) ? lock.info(key) : null;
+        if (lock.belongsTo(request.start())) {
+            return null;
+        }
+        Timestamp commit = view.decided().commitOf(key, lock.start());
+        if (commit != null && commit.isAfter(request.snapshot()) && view.seesThrough(key, lock)) {
+            return new KeyError.WriteConflict(key, lock.start(), commit);
+        }
+        return view.isBlockedBy(key, lock) ? new KeyError.Locked(lock.info(key)) : null;
     }
 }

@@ -49,7 +49,7 @@ public final class VersionScan {
         try (EngineSnapshot.Cursor locks = snapshot.cursor(Family.LOCK, here.start(), end)) {
             for (locks.seekToFirst(); locks.valid(); locks.next()) {
                 LockRecord lock = LockRecord.decode(locks.value());
-                if (view.isBlockedBy(lock)) {
+                if (view.isBlockedBy(locks.key(), lock)) {
                     return new RegionReply.Exported(
                             new KeyError.Locked(lock.info(locks.key())),
                             new VersionQuery.Result(VersionPage.EMPTY, query));

@@ -1,5 +1,7 @@
 package io.quorate.region.replica;
 
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.HeldLocks;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,7 @@ final class Leadership {
     static final class Term {
         private final long number;
         private final HeldLocks held;
+        private final DecidedTable decided = new DecidedTable();
         private volatile boolean synced;
 
         private Term(long number, HeldLocks held) {
@@ -27,6 +30,16 @@ final class Leadership {
         /// Locks that are gone when it ends.
         HeldLocks held() {
             return held;
+        }
+
+        DecidedTable decided() {
+            return decided;
+        }
+
+        /// Forgets the locks and decisions of keys that have left the region, and returns the decisions.
+        DecidedLocks keepOnly(KeyRange range) {
+            held.keepOnly(range);
+            return decided.keepOnly(range);
         }
 
         boolean isSynced() {

@@ -11,22 +11,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Lets readers wait for a stored lock to be removed.
+/// Lets readers wait for a stored lock to be removed or decided.
 final class LockRemovals {
     private final StorageEngine engine;
-    private final DeferredProposals deferred;
     private final Map<ByteSlice, Promise<Boolean>> awaited = new ConcurrentHashMap<>();
 
-    LockRemovals(StorageEngine engine, DeferredProposals deferred) {
-        this.deferred = deferred;
+    LockRemovals(StorageEngine engine) {
         this.engine = engine;
     }
 
-    /// Whether the lock may be gone; false once the time is up.
-    boolean await(Env env, LockInfo lock, long timeoutNanos) {
+    /// Whether the lock may be gone or decided; false once the time is up.
+    boolean await(Env env, LockInfo lock, DecidedTable decided, long timeoutNanos) {
         Promise<Boolean> removed = awaited.computeIfAbsent(lock.key(), _ -> new Promise<>());
         try {
-            deferred.release();
+            if (decided.has(lock)) {
+                return true;
+            }
             ByteSlice stored = engine.get(Family.LOCK, lock.key());
             return stored == null
                     || !LockRecord.decode(stored).belongsTo(lock.start())
@@ -38,11 +38,7 @@ final class LockRemovals {
         }
     }
 
-    boolean isAwaited(List<ByteSlice> keys) {
-        return !awaited.isEmpty() && keys.stream().anyMatch(awaited::containsKey);
-    }
-
-    /// After the engine and the row cache have the removal.
+    /// After the engine and the row cache have the removal, or the leader has the decision.
     void removed(List<ByteSlice> keys) {
         if (!awaited.isEmpty()) {
             for (ByteSlice key : keys) {

@@ -1,46 +1,34 @@
 package io.quorate.region.replica;
 
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Promise;
+import io.quorate.raftstore.api.ProposeResult;
+import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.internal.Proposal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
-/// The log entries of one call, which are proposed together. Their commands hold latches, so the owner must not wait for
+/// Log entries that are proposed together. Other commands may wait for their keys, so the owner must not wait for
 /// anything before it submits them, and must submit them whatever happens. For one thread.
 public final class ProposalBatch {
-    private final DeferredProposals deferred;
+    private final Consumer<List<Proposal>> store;
     private final List<Proposal> proposals = new ArrayList<>(1);
 
-    /// For each entry that only cleans up: whether somebody waits for it.
-    private final List<BooleanSupplier> cleanUps = new ArrayList<>(0);
-
-    public ProposalBatch(DeferredProposals deferred) {
-        this.deferred = deferred;
+    /// @param store see [io.quorate.raftstore.RaftStore#propose]
+    public ProposalBatch(Consumer<List<Proposal>> store) {
+        this.store = store;
     }
 
-    void add(Proposal proposal) {
+    Promise<ProposeResult> add(RaftGroup group, long term, ByteSlice entry) {
+        Proposal proposal = new Proposal(group, term, entry, new Promise<>());
         proposals.add(proposal);
+        return proposal.result();
     }
 
-    void addCleanUp(Proposal proposal, BooleanSupplier isAwaited) {
-        proposals.add(proposal);
-        cleanUps.add(isAwaited);
-    }
-
-    /// Proposes the entries. If all only clean up, they are [deferred][DeferredProposals], and this may wait for them.
     public void submit() {
-        if (proposals.isEmpty() || cleanUps.size() < proposals.size()) {
-            submitNow();
-        } else {
-            deferred.defer(
-                    proposals, () -> cleanUps.stream().anyMatch(BooleanSupplier::getAsBoolean));
-        }
-    }
-
-    /// Proposes the entries without waiting.
-    public void submitNow() {
         if (!proposals.isEmpty()) {
-            deferred.propose(proposals);
+            store.accept(proposals);
         }
     }
 }

@@ -26,6 +26,7 @@ import io.quorate.region.cache.CachedRows;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.mvcc.CachedScan;
+import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.MultiRangeScan;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.PointReads;
@@ -151,7 +152,7 @@ final class ReadPipeline {
     }
 
     /// An async commit cannot be pushed, and to learn its outcome takes a request to each of its regions. Its
-    /// coordinator is about to remove the lock, so a short wait here costs less.
+    /// coordinator is about to tell the outcome, so a short wait here costs less.
     private RegionReply outwaitingCommits(Supplier<RegionReply> read, Deadline deadline) {
         RegionReply reply = read.get();
         Deadline patience = null;
@@ -168,7 +169,19 @@ final class ReadPipeline {
                                         deadline.leftNanos() / 2));
             }
             long leftNanos = patience.leftNanos();
-            if (leftNanos <= 0 || !machine.lockRemovals().await(context.env(), lock, leftNanos)) {
+            Leadership.Term term = leadership.current();
+            // The notice of an expired lock is lost.
+            boolean isExpired =
+                    context.oracle().lastSeen().millis() - lock.start().millis()
+                            >= lock.ttlMillis();
+            if (leftNanos <= 0
+                    || term == null
+                    || !machine.lockRemovals()
+                            .await(
+                                    context.env(),
+                                    lock,
+                                    term.decided(),
+                                    isExpired ? 0 : leftNanos)) {
                 break;
             }
             reply = read.get();
@@ -177,7 +190,9 @@ final class ReadPipeline {
     }
 
     private RegionReply getOnce(RegionRequest.Get request, Timestamp visible, Deadline deadline) {
-        ReadView view = view(visible, request.resolved(), request.committed());
+        ReadView view =
+                view(visible, request.resolved(), request.committed())
+                        .with(decidedOf(request.keys()));
         CachedRows.Reader cached = machine.cache().rows().reader();
         long stamp = machine.lifecycle().stamp();
         RegionError refusal =
@@ -219,7 +234,9 @@ final class ReadPipeline {
     }
 
     private RegionReply scanOnce(RegionRequest.Scan request, Deadline deadline) {
-        ReadView view = view(request.read(), request.resolved(), request.committed());
+        ReadView view =
+                view(request.read(), request.resolved(), request.committed())
+                        .with(decidedIn(request.range()));
         return scanVersions(
                 request.header(),
                 request.read(),
@@ -248,8 +265,9 @@ final class ReadPipeline {
     }
 
     private RegionReply scanEachOnce(RegionRequest.ScanEach request, Deadline deadline) {
-        ReadView view = view(request.read(), request.resolved(), List.of());
         List<KeyRange> asked = request.ranges();
+        KeyRange all = new KeyRange(asked.getFirst().start(), asked.getLast().end());
+        ReadView view = view(request.read(), request.resolved(), List.of()).with(decidedIn(all));
         return scanVersions(
                 request.header(),
                 request.read(),
@@ -298,18 +316,24 @@ final class ReadPipeline {
     }
 
     private RegionReply runProgramOnce(RegionRequest.RunProgram request, Deadline deadline) {
+        ReadView view =
+                view(request.read(), request.resolved(), request.committed())
+                        .with(decidedIn(request.range()));
         try (ReplicaCache.Fill fill = machine.cache().beginFill()) {
             return scanVersions(
                     request.header(),
                     request.read(),
                     () -> guard.obstacle(request.range(), request.read()),
                     deadline,
-                    snapshot -> runProgram(request, snapshot, fill));
+                    snapshot -> runProgram(request, view, snapshot, fill));
         }
     }
 
     private RegionReply runProgram(
-            RegionRequest.RunProgram request, SkippingSnapshot snapshot, ReplicaCache.Fill fill) {
+            RegionRequest.RunProgram request,
+            ReadView view,
+            SkippingSnapshot snapshot,
+            ReplicaCache.Fill fill) {
         KeyRange here = here(request.range(), false);
         if (here == null) {
             return new RegionError.KeyNotInRegion(machine.descriptor());
@@ -320,7 +344,7 @@ final class ReadPipeline {
                         snapshot,
                         here,
                         request.keysMax(),
-                        view(request.read(), request.resolved(), request.committed()),
+                        view,
                         run,
                         new WorkingTime(context.env()),
                         fill);
@@ -343,6 +367,7 @@ final class ReadPipeline {
     RegionReply validate(RegionRequest.Validate request, Deadline deadline) {
         KeyRange all =
                 new KeyRange(request.spans().getFirst().start(), request.spans().getLast().end());
+        DecidedLocks decided = decidedIn(all);
         try (DeadSpans.Reader dead = register()) {
             return read(
                     request.header(),
@@ -364,7 +389,8 @@ final class ReadPipeline {
                         // A deletion since the snapshot may be collected, with the row that it hid.
                         return request.snapshot().isBefore(safePoint)
                                 ? new RegionReply.Validated(new KeyError.TooOld(safePoint), null)
-                                : SpanCheck.run(dead.over(snapshot), region.range(), request);
+                                : SpanCheck.run(
+                                        dead.over(snapshot), region.range(), request, decided);
                     });
         }
     }
@@ -596,6 +622,16 @@ final class ReadPipeline {
 
     private ReadView view(Timestamp read, List<Timestamp> resolved, List<CommittedTxn> committed) {
         return new ReadView(read, resolved, committed, context.faults().skipLockCheck());
+    }
+
+    private DecidedLocks decidedOf(List<ByteSlice> keys) {
+        Leadership.Term term = leadership.current();
+        return term == null ? DecidedLocks.NONE : term.decided().of(keys);
+    }
+
+    private DecidedLocks decidedIn(KeyRange range) {
+        Leadership.Term term = leadership.current();
+        return term == null ? DecidedLocks.NONE : term.decided().in(range);
     }
 
     private RegionReply values(

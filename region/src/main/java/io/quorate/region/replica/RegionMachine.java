@@ -140,7 +140,6 @@ final class RegionMachine implements BatchingMachine {
             InstallBarrier installs,
             ColumnCache columnCache,
             RowCache rowCache,
-            DeferredProposals deferred,
             RecordTimes.Table recordTimes) {
         static Surroundings of(ReplicaContext context) {
             return new Surroundings(
@@ -150,7 +149,6 @@ final class RegionMachine implements BatchingMachine {
                     context.installs(),
                     context.columnCache(),
                     context.rowCache(),
-                    context.deferred(),
                     context.recordTimes());
         }
     }
@@ -161,7 +159,7 @@ final class RegionMachine implements BatchingMachine {
         this.merged = context.merged();
         this.installer = new SnapshotInstaller(context, this, listener);
         this.cache = new ReplicaCache(context.columnCache(), context.rowCache());
-        this.lockRemovals = new LockRemovals(engine, context.deferred());
+        this.lockRemovals = new LockRemovals(engine);
         this.size = new RegionSize(engine);
         this.descriptor = descriptor;
         this.listener = listener;

@@ -69,11 +69,6 @@ public final class RegionReplay {
                         new InstallBarrier(),
                         new ColumnCache(env.clock(), 0, 1),
                         new RowCache(0),
-                        new DeferredProposals(
-                                env,
-                                _ -> {
-                                    throw Check.unreachable("a replay proposes nothing");
-                                }),
                         new RecordTimes.Table());
         List<RegionDescriptor> found = RegionRecords.readDescriptors(engine);
         ranges.own(found);

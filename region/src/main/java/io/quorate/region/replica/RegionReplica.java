@@ -16,6 +16,7 @@ import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.StateMachine;
+import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionDescriptor;
@@ -38,6 +39,7 @@ import io.quorate.region.command.WriteCommand;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
+import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.replica.WritePipeline.Work;
 import io.quorate.region.replica.concurrency.Latches;
@@ -47,6 +49,7 @@ import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.split.RegionLoad;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -277,7 +280,7 @@ public final class RegionReplica {
     /// Answers nothing from now on, and ends all waits.
     public void close() {
         opened = null;
-        leadership.end();
+        endTerm();
         waiters.rerouteAll(new RegionError.ServerBusy("the store is closing"));
         machine.cache().invalidateAll();
         markChanged();
@@ -328,6 +331,70 @@ public final class RegionReplica {
             count(request);
         }
         return staged;
+    }
+
+    /// Notes that a transaction's locks on these keys are committed, and passes on those that are not led from here. Does not
+    /// block, and leaves [#wakeLockWaiters] to the caller.
+    public void markDecided(CommittedTxn txn, List<ByteSlice> keys) {
+        Leadership.Term term = leadership.current();
+        KeyRange range = machine.descriptor().range();
+        long nowNanos = context.env().clock().nanos();
+        List<ByteSlice> strays = new ArrayList<>(0);
+        for (ByteSlice key : keys) {
+            if (term != null && range.contains(key)) {
+                term.decided().add(key, txn, nowNanos);
+            } else {
+                strays.add(key);
+            }
+        }
+        machine.lockRemovals().removed(keys);
+        boolean hasMoved =
+                leadership.current() != term || !machine.descriptor().range().equals(range);
+        if (hasMoved || !strays.isEmpty()) {
+            context.strayDecisions().accept(DecidedLocks.of(txn, hasMoved ? keys : strays));
+        }
+    }
+
+    public boolean hasLockWaiters() {
+        return !waiters.isEmpty();
+    }
+
+    public void wakeLockWaiters(List<ByteSlice> keys) {
+        if (hasLockWaiters()) {
+            keys.forEach(waiters::wakeFirst);
+        }
+    }
+
+    /// Whether it leads, and has decided locks whose commit records are not applied yet.
+    public boolean hasDecidedLocks() {
+        Leadership.Term term = leadership.current();
+        return term != null && !term.decided().in(machine.descriptor().range()).isEmpty();
+    }
+
+    /// See [DecisionCarrier#log].
+    public void logDecided(KeyRange range, Timestamp startMax, Deadline deadline) {
+        Opened open = opened;
+        Leadership.Term term = leadership.current();
+        if (open != null && term != null) {
+            open.writes.carrier().log(term, range, startMax, deadline);
+        }
+    }
+
+    /// See [DecisionCarrier#stageDue].
+    public void stageDecided(long dueNanos, ProposalBatch batch) {
+        Opened open = opened;
+        Leadership.Term term = leadership.current();
+        if (open != null && term != null) {
+            open.writes.carrier().stageDue(term, dueNanos, batch);
+        }
+    }
+
+    private void endTerm() {
+        Leadership.Term ended = leadership.current();
+        leadership.end();
+        if (ended != null) {
+            context.strayDecisions().accept(ended.decided().in(KeyRange.ALL));
+        }
     }
 
     private void count(RegionRequest request) {
@@ -383,7 +450,10 @@ public final class RegionReplica {
             case RegionRequest.Scan scan -> open.reads.scan(scan, deadline);
             case RegionRequest.ScanEach scan -> open.reads.scanEach(scan, deadline);
             case RegionRequest.RunProgram run -> open.reads.runProgram(run, deadline);
-            case RegionRequest.Export export -> open.reads.export(export, deadline);
+            case RegionRequest.Export export -> {
+                logDecided(export.query().range(), export.query().until(), deadline);
+                yield open.reads.export(export, deadline);
+            }
             case RegionRequest.Ingest ingest ->
                     run(
                             open,
@@ -391,7 +461,10 @@ public final class RegionReplica {
                             new IngestCommand(ingest, context.engine().sstFormat()),
                             deadline);
             case RegionRequest.Load rows -> open.writes.load(rows, deadline);
-            case RegionRequest.ScanLocks scan -> open.reads.scanLocks(scan, deadline);
+            case RegionRequest.ScanLocks scan -> {
+                logDecided(scan.range(), scan.max(), deadline);
+                yield open.reads.scanLocks(scan, deadline);
+            }
             case RegionRequest.Validate validate ->
                     (context.faults().keeps(RegionFaults.Rule.VALIDATION_ON_LEADER)
                                     ? open.reads
@@ -581,9 +654,7 @@ public final class RegionReplica {
     private final class MachineListener implements RegionMachine.Listener {
         @Override
         public void locksRemoved(List<ByteSlice> keys) {
-            if (!waiters.isEmpty()) {
-                keys.forEach(waiters::wakeFirst);
-            }
+            wakeLockWaiters(keys);
         }
 
         @Override
@@ -599,7 +670,7 @@ public final class RegionReplica {
             markChanged();
             Leadership.Term term = leadership.current();
             if (term != null) {
-                term.held().keepOnly(machine.descriptor().range());
+                context.strayDecisions().accept(term.keepOnly(machine.descriptor().range()));
             }
             Opened open = opened;
             if (open != null) {
@@ -620,7 +691,7 @@ public final class RegionReplica {
                             .raised(newestRead, RegionFaults.Rule.MERGE_RAISES_NEWEST_READ));
             Leadership.Term term = leadership.current();
             if (term != null) {
-                term.held().keepOnly(machine.descriptor().range());
+                context.strayDecisions().accept(term.keepOnly(machine.descriptor().range()));
             }
         }
 
@@ -694,7 +765,7 @@ public final class RegionReplica {
                 }
                 case Role.Follower follower -> {
                     Leadership.Term ended = leadership.current();
-                    leadership.end();
+                    endTerm();
                     if (ended != null && ended.held().keyCount() > 0) {
                         log.warn(
                                 "row locks lost with the leadership region={} keys={}",

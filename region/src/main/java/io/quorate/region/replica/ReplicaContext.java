@@ -3,6 +3,7 @@ package io.quorate.region.replica;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupFeed;
+import io.quorate.raftstore.internal.Proposal;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionId;
@@ -10,6 +11,7 @@ import io.quorate.region.api.RowPrograms;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.RowCache;
 import io.quorate.region.layout.VersionEngine;
+import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.RecordTimes;
 import io.quorate.region.replica.concurrency.InstallBarrier;
 import io.quorate.region.replica.state.MergedReplicas;
@@ -18,6 +20,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What a replica needs of its store.
@@ -34,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// @param garbageMin how many records are worth that at least
 /// @param changes marked when a replica's state changes, and before a commit chooses its timestamp
 /// @param requests marked when a leader gets a request
+/// @param proposals proposes entries of several regions together
+/// @param strayDecisions takes the decisions that this replica cannot log; must not block
 /// @param readFloor the timestamp up to which every region of the store counts as read
 public record ReplicaContext(
         Env env,
@@ -54,7 +59,8 @@ public record ReplicaContext(
         long garbageMin,
         GroupFeed changes,
         GroupFeed requests,
-        DeferredProposals deferred,
+        Consumer<List<Proposal>> proposals,
+        Consumer<DecidedLocks> strayDecisions,
         AtomicLong readFloor) {
 
     /// Takes what comes and goes. The regions a split made: they are in the engine and wait to be opened. Must not block.

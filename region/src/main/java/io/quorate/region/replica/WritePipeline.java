@@ -15,12 +15,13 @@ import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReadResult;
-import io.quorate.raftstore.internal.Proposal;
+import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionDescriptor;
+import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionHeader;
@@ -28,11 +29,13 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.cache.CachedRows;
+import io.quorate.region.command.DecidedWrites;
 import io.quorate.region.command.LoadCommand;
 import io.quorate.region.command.StoreLocksCommand;
 import io.quorate.region.command.TransactionFiles;
 import io.quorate.region.command.VersionFiles;
 import io.quorate.region.command.WriteCommand;
+import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.replica.concurrency.Latches;
@@ -59,6 +62,9 @@ import org.slf4j.LoggerFactory;
 /// leader has. Its verdict is then only as good as the snapshot, so before it is told, a majority confirms
 /// that this replica still leads. The same is enough for a command that may be answered early: its latches
 /// keep everybody else away until its entry is applied, and nobody waits for the disks.
+///
+/// A command sees the [decided locks][DecidedTable] of its keys as their commit records. If it writes, its entry begins with
+/// those records, and [carries][DecisionCarrier] those of other keys too.
 final class WritePipeline {
     private static final Logger log = LoggerFactory.getLogger(WritePipeline.class);
     private static final int LOCKS_PER_ENTRY = 2_048;
@@ -78,6 +84,7 @@ final class WritePipeline {
     private final LockWaiters waiters;
     private final Latches latches;
     private final DeletionScans deletions;
+    private final DecisionCarrier carrier;
 
     /// The version of the borders at which locks were last [stored][#storeLocks]; -1 before. A valid request may name outdated members.
     private volatile long endingVersion = -1;
@@ -93,6 +100,7 @@ final class WritePipeline {
             LockWaiters waiters) {
         this.latches = latches;
         deletions = new DeletionScans(context, machine);
+        carrier = new DecisionCarrier(context, group, machine, guard, latches, deletions);
         this.context = context;
         this.group = group;
         this.machine = machine;
@@ -131,16 +139,19 @@ final class WritePipeline {
 
     /// Evaluates a command without waiting for anything, and adds its entry to a batch.
     ///
-    /// @return waits for the reply, once the batch is submitted; null, with nothing done, if one of the latches is held
+    /// @return waits for the reply, once the batch is submitted; null, with nothing done, if it has to wait for a key
     @Nullable Supplier<RegionReply> stage(Work work, ProposalBatch batch, Deadline deadline) {
         Latches.Holding latch = latches.tryAcquire(work.keys());
         if (latch == null) {
             return null;
         }
-        context.metrics().commands().increment();
         Attempt attempt =
                 new Attempt(work.header(), work.keys(), deadline, work.computesCommit(), null);
         Decision decision = attempt.decideUnder(latch, work.command(), batch);
+        if (decision instanceof Decision.Behind) {
+            return null;
+        }
+        context.metrics().commands().increment();
         return () -> replyOf(attempt.conclude(decision));
     }
 
@@ -168,7 +179,11 @@ final class WritePipeline {
                         newestRead -> new LoadCommand(request, keys, newestRead, format), null));
     }
 
-    /// Has the log keep the locks that only this leader has, and those that come in the next moments:
+    DecisionCarrier carrier() {
+        return carrier;
+    }
+
+    /// Has the log keep the locks and decisions that only this leader has, and the locks that come in the next moments:
     /// somebody else is to lead the region, or a part of it.
     void storeLocks(Deadline deadline) {
         Leadership.Term term = leadership.current();
@@ -194,6 +209,7 @@ final class WritePipeline {
             }
             rest = rest.subList(keys.size(), rest.size());
         }
+        carrier.log(term, KeyRange.ALL, Timestamp.MAX, deadline);
     }
 
     /// What a command comes to while it holds its latches.
@@ -201,6 +217,9 @@ final class WritePipeline {
         record Refused(RegionError error) implements Decision {}
 
         record InLine(KeyError.Locked locked, LockWaiters.Waiter waiter) implements Decision {}
+
+        /// It would write a key that an unfinished entry carries. It runs again after that one.
+        record Behind(Promise<ProposeResult> carrier) implements Decision {}
 
         /// Nothing is proposed.
         record Done(Judged judged, Leadership.Term term) implements Decision {}
@@ -217,11 +236,24 @@ final class WritePipeline {
         };
     }
 
+    static ByteSlice encode(RegionEntry entry) {
+        ByteSlice bytes = entry.encode();
+        if (bytes.length() > ENTRY_BYTES_MAX) {
+            throw new QuorateException(ErrorCode.PROGRAM_LIMIT_EXCEEDED, Network.OVERSIZED)
+                    .withHint("Use shorter keys.");
+        }
+        return bytes;
+    }
+
     /// What a command wants.
+    ///
+    /// @param entry null if it writes nothing
+    /// @param logged the decided locks that are gone once the entry is applied
     private record Judged(
             WriteCommand command,
             WriteCommand.Outcome outcome,
-            Map<ByteSlice, ByteSlice> replaced) {}
+            @Nullable RegionEntry entry,
+            DecidedLocks logged) {}
 
     /// One run of a command from its latches to its answer.
     private final class Attempt {
@@ -262,18 +294,19 @@ final class WritePipeline {
             }
             Env env = context.env();
             Latches.Holding place = reserved == null ? latches.enqueue(keys) : reserved;
-            if (!place.isFirst()) {
-                context.deferred().release();
+            while (latches.await(env, place, deadline.leftNanos()) != null) {
+                ProposalBatch batch = new ProposalBatch(context.proposals());
+                Decision decision = decideUnder(place, command, batch);
+                batch.submit();
+                if (!(decision instanceof Decision.Behind behind)) {
+                    return conclude(decision);
+                }
+                if (behind.carrier().await(env, deadline.leftNanos()) == null) {
+                    break;
+                }
+                place = latches.enqueue(keys);
             }
-            Latches.Holding latch = latches.await(env, place, deadline.leftNanos());
-            if (latch == null) {
-                return new Try.Replied(
-                        new RegionError.ServerBusy("other requests work on the keys"));
-            }
-            ProposalBatch batch = new ProposalBatch(context.deferred());
-            Decision decision = decideUnder(latch, command, batch);
-            batch.submit();
-            return conclude(decision);
+            return new Try.Replied(new RegionError.ServerBusy("other requests work on the keys"));
         }
 
         /// Releases the latches: at once, or when the fate of the command's entry is known.
@@ -294,8 +327,10 @@ final class WritePipeline {
                         .whenDone(fate -> {
                             if (fate
                                     instanceof ProposeResult.Applied(_, _, ApplyResult.Written _)) {
-                                change(proposed.term().held(), proposed.judged());
-                                deletions.applied(proposed.judged().outcome().writes());
+                                change(proposed.term(), proposed.judged());
+                                if (proposed.judged().entry() instanceof RegionEntry.Write write) {
+                                    deletions.applied(write.writes());
+                                }
                             }
                             finish(latch);
                         });
@@ -308,6 +343,7 @@ final class WritePipeline {
             return switch (decision) {
                 case Decision.Refused refused -> new Try.Replied(refused.error());
                 case Decision.InLine inLine -> new Try.MustWait(inLine.locked(), inLine.waiter());
+                case Decision.Behind _ -> throw Check.unreachable("it runs again first");
                 case Decision.Done done -> new Try.Replied(replyTo(done));
                 case Decision.Proposed proposed -> new Try.Replied(replyTo(proposed));
             };
@@ -321,14 +357,33 @@ final class WritePipeline {
             if (term == null || changed != null) {
                 return new Decision.Refused(changed == null ? routing.notLeading() : changed);
             }
-            Judged judged = evaluate(command, term.held());
-            RegionReply.Answer reply = judged.outcome().reply();
-            if (!judged.outcome().writes().isEmpty() || judged.outcome().files() != null) {
-                return new Decision.Proposed(propose(term, judged, batch), judged, term);
+            // Both before the snapshot, which then has whatever the table no longer has.
+            DecidedLocks decided = term.decided().of(keys);
+            Promise<ProposeResult> ahead = term.decided().carrierOf(decided.byKey().keySet());
+            if (computesCommit) {
+                term.decided().markRewritten(decided);
+                if (ahead != null) {
+                    return new Decision.Behind(ahead);
+                }
             }
-            change(term.held(), judged);
-            if (waiter != null && reply.error() instanceof KeyError.Locked locked) {
-                return new Decision.InLine(locked, waiters.enlist(locked.lock(), waiter));
+            Judged judged = evaluate(command, term.held(), decided);
+            RegionEntry entry = judged.entry();
+            if (entry != null) {
+                return ahead != null
+                        ? new Decision.Behind(ahead)
+                        : new Decision.Proposed(propose(term, judged, entry, batch), judged, term);
+            }
+            change(term, judged);
+            if (waiter != null
+                    && judged.outcome().reply().error() instanceof KeyError.Locked locked) {
+                LockInfo lock = locked.lock();
+                LockWaiters.Waiter inLine = waiters.enlist(lock, waiter);
+                // A notice takes no latch, so it may have come during the evaluation.
+                if (decided.commitOf(lock.key(), lock.start()) == null
+                        && term.decided().has(lock)) {
+                    waiters.wakeFirst(lock.key());
+                }
+                return new Decision.InLine(locked, inLine);
             }
             return new Decision.Done(judged, term);
         }
@@ -352,32 +407,8 @@ final class WritePipeline {
             return routing.outside(keys);
         }
 
-        private Judged evaluate(Function<Timestamp, WriteCommand> command, HeldLocks held) {
-            Timestamp newestRead = Timestamp.ZERO;
-            if (loaded != null) {
-                publication = guard.publish(loaded);
-                newestRead = guard.newestRead();
-                // Evaluation takes long, and earlier readers need not wait for it.
-                publication.willCommitAt(new Timestamp(newestRead.value() + 1));
-            } else if (computesCommit) {
-                publication =
-                        guard.publish(
-                                context.faults().keeps(RegionFaults.Rule.READ_WAITS_FOR_PREWRITE)
-                                        ? keys
-                                        : List.of());
-                newestRead = guard.newestRead();
-            }
-            WriteCommand ready = command.apply(newestRead);
-            Timestamp told = ready.earlyAnswerAsOf();
-            if (told != null) {
-                // As with any read: no commit may appear below it, whatever becomes of the entry.
-                guard.read(told);
-            }
-            // The safe point may rise until the entry is applied, which looks again.
-            RegionReply.Answer refusal = ready.refusalAt(machine.retention().safePoint());
-            if (refusal != null) {
-                return new Judged(ready, WriteCommand.Outcome.unchanged(refusal), Map.of());
-            }
+        private Judged evaluate(
+                Function<Timestamp, WriteCommand> command, HeldLocks held, DecidedLocks decided) {
             CachedRows.Reader cached = machine.cache().rows().reader();
             try (EngineSnapshot snapshot = context.engine().snapshot();
                     MvccReader reader =
@@ -387,24 +418,78 @@ final class WritePipeline {
                                     machine.retention(),
                                     held)) {
                 reader.expect(keys, cached, machine.recordTimes());
-                WriteCommand.Outcome outcome = ready.evaluate(reader);
-                guard.read(outcome.read());
-                if (publication != null
-                        && outcome.reply() instanceof RegionReply.Prewritten prewritten
-                        && prewritten.error() == null) {
-                    publication.willCommitAt(prewritten.minCommit());
-                    if (prewritten.committedAt() != null) {
-                        context.metrics().onePhaseCommits().increment();
-                    }
+                DecidedWrites commits = DecidedWrites.assume(decided, reader);
+                // Before the command computes its own commit timestamp.
+                guard.read(commits.read());
+                WriteCommand ready = command.apply(publish());
+                WriteCommand.Outcome outcome = outcomeOf(ready, reader);
+                if (ready.mayUseFiles() && commits.writes().isEmpty()) {
+                    outcome = withFiles(outcome, reader);
                 }
-
-                WriteCommand.Outcome logged =
-                        ready.mayUseFiles() ? withFiles(outcome, reader) : outcome;
-                return new Judged(
-                        ready,
-                        logged,
-                        ready.latchesAllKeys() ? reader.replacedBy(logged.writes()) : Map.of());
+                // Not the current epoch: a split may have been applied since the keys were checked.
+                RegionEpoch epoch = header.epoch();
+                VersionFiles files = outcome.files();
+                if (files != null) {
+                    return new Judged(
+                            ready,
+                            outcome,
+                            new RegionEntry.Ingest(epoch, ready.opensFor(), files),
+                            DecidedLocks.NONE);
+                }
+                boolean logsCommits = ready.resolvesLocks() && !commits.writes().isEmpty();
+                if (outcome.writes().isEmpty() && !logsCommits) {
+                    return new Judged(ready, outcome, null, DecidedLocks.NONE);
+                }
+                EngineBatch writes = commits.followedBy(outcome.writes());
+                RegionEntry entry =
+                        new RegionEntry.Write(
+                                epoch,
+                                ready.opensFor(),
+                                writes,
+                                ready.latchesAllKeys() ? reader.replacedBy(writes) : Map.of());
+                return new Judged(ready, outcome, entry, decided);
             }
+        }
+
+        /// If the command computes a commit: shows readers that its keys are about to change, and then returns the newest read.
+        private Timestamp publish() {
+            if (!computesCommit) {
+                return Timestamp.ZERO;
+            }
+            if (loaded == null) {
+                publication =
+                        guard.publish(
+                                context.faults().keeps(RegionFaults.Rule.READ_WAITS_FOR_PREWRITE)
+                                        ? keys
+                                        : List.of());
+                return guard.newestRead();
+            }
+            publication = guard.publish(loaded);
+            Timestamp newestRead = guard.newestRead();
+            // Evaluation takes long, and earlier readers need not wait for it.
+            publication.willCommitAt(new Timestamp(newestRead.value() + 1));
+            return newestRead;
+        }
+
+        private WriteCommand.Outcome outcomeOf(WriteCommand command, MvccReader reader) {
+            Timestamp told = command.earlyAnswerAsOf();
+            if (told != null) {
+                // As with any read: no commit may appear below it, whatever becomes of the entry.
+                guard.read(told);
+            }
+            // The safe point may rise until the entry is applied, which looks again.
+            RegionReply.Answer refusal = command.refusalAt(machine.retention().safePoint());
+            if (refusal != null) {
+                return WriteCommand.Outcome.unchanged(refusal);
+            }
+            WriteCommand.Outcome outcome = command.evaluate(reader);
+            guard.read(outcome.read());
+            if (publication != null
+                    && outcome.reply() instanceof RegionReply.Prewritten prewritten
+                    && prewritten.error() == null) {
+                publication.willCommitAt(prewritten.minCommit());
+            }
+            return outcome;
         }
 
         private WriteCommand.Outcome withFiles(WriteCommand.Outcome outcome, MvccReader reader) {
@@ -412,52 +497,30 @@ final class WritePipeline {
             return format == null ? outcome : TransactionFiles.offer(outcome, keys, reader, format);
         }
 
-        private void change(HeldLocks held, Judged judged) {
-            judged.outcome().held().forEach(held::change);
+        private void change(Leadership.Term term, Judged judged) {
+            term.decided().remove(judged.logged());
+            judged.outcome().held().forEach(term.held()::change);
             if (!waiters.isEmpty()) {
                 judged.outcome().freed().forEach(waiters::wakeFirst);
             }
         }
 
         private Promise<ProposeResult> propose(
-                Leadership.Term term, Judged judged, ProposalBatch batch) {
-            // Not the current epoch: a split may have been applied since the keys were checked.
-            Timestamp opensFor = judged.command().opensFor();
-            VersionFiles files = judged.outcome().files();
-            if (files != null) {
-                context.env().metrics().counter("quorate_region_ingested_pages_total").increment();
+                Leadership.Term term, Judged judged, RegionEntry entry, ProposalBatch batch) {
+            if (judged.outcome().reply() instanceof RegionReply.Prewritten prewritten
+                    && prewritten.committedAt() != null) {
+                context.metrics().onePhaseCommits().increment();
             }
-            RegionEntry entry =
-                    files == null
-                            ? new RegionEntry.Write(
-                                    header.epoch(),
-                                    opensFor,
-                                    judged.outcome().writes(),
-                                    judged.replaced())
-                            : new RegionEntry.Ingest(header.epoch(), opensFor, files);
-            ByteSlice bytes = entry.encode();
-            if (bytes.length() > ENTRY_BYTES_MAX) {
-                throw new QuorateException(ErrorCode.PROGRAM_LIMIT_EXCEEDED, Network.OVERSIZED)
-                        .withHint("Use shorter keys.");
+            // An early answer relies on its place in the log, and a split could overtake a batch.
+            Function<RegionEntry, Promise<ProposeResult>> toLog =
+                    judged.command().earlyAnswerAsOf() != null
+                            ? whole -> group.propose(term.number(), encode(whole))
+                            : whole -> batch.add(group, term.number(), encode(whole));
+            if (entry instanceof RegionEntry.Write write) {
+                return carrier.proposeWith(term, write, toLog);
             }
-            if (judged.command().earlyAnswerAsOf() != null) {
-                // Its answer relies on its place in the log, and a split could overtake a batch.
-                context.deferred().release();
-                return group.propose(term.number(), bytes);
-            }
-            Proposal proposal = new Proposal(group, term.number(), bytes, new Promise<>());
-            if (judged.command().onlyCleansUp()) {
-                batch.addCleanUp(proposal, this::isAwaited);
-            } else {
-                batch.add(proposal);
-            }
-            return proposal.result();
-        }
-
-        private boolean isAwaited() {
-            return !waiters.isEmpty()
-                    || latches.hasWaiters(keys)
-                    || machine.lockRemovals().isAwaited(keys);
+            context.env().metrics().counter("quorate_region_ingested_pages_total").increment();
+            return toLog.apply(entry);
         }
 
         /// Who does not hear whether he has a lock gives it back in any case.
@@ -536,6 +599,7 @@ final class WritePipeline {
         private void finish(Latches.Holding latch) {
             if (publication != null) {
                 guard.withdraw(publication);
+                publication = null;
             }
             latch.release();
         }

@@ -7,6 +7,7 @@ import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StaleSnapshot;
+import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.internal.RegionCall;
 import java.util.List;
 import java.util.function.Function;
@@ -21,6 +22,9 @@ public interface LocalRegions {
     default List<RegionReply> executeAll(List<RegionCall> calls, long timeoutNanos) {
         return calls.stream().map(call -> execute(call, timeoutNanos)).toList();
     }
+
+    /// Takes the notice of one of this node's commits. It may be ignored, since any notice may be lost.
+    default void receive(CommitNotice notice) {}
 
     /// The replicas here whose regions meet `range`, in key order.
     List<RegionLocation> locate(KeyRange range);

@@ -25,6 +25,7 @@ import io.quorate.region.api.TxnStatus;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.MvccReader;
@@ -177,7 +178,8 @@ final class ScriptWorld {
                                             start,
                                             start,
                                             line.time("commit"),
-                                            List.of()))));
+                                            List.of()),
+                                    DecidedLocks.NONE)));
         }
     }
 

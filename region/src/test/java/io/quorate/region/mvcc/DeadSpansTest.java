@@ -476,7 +476,10 @@ class DeadSpansTest {
                                 case 1 ->
                                         each ->
                                                 SpanCheck.run(
-                                                        each, KeyRange.ALL, validation(two, view));
+                                                        each,
+                                                        KeyRange.ALL,
+                                                        validation(two, view),
+                                                        DecidedLocks.NONE);
                                 default ->
                                         each ->
                                                 ended(

@@ -25,6 +25,7 @@ import io.quorate.region.internal.KnownRoutes;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCaller;
 import io.quorate.region.internal.RegionTask;
+import io.quorate.tso.api.Timestamp;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -76,6 +77,11 @@ public final class RegionCalls {
     /// Runs tasks on several regions at once, with one first call to each node. See [RegionCaller#callAll].
     public <T> List<T> callAll(String name, List<? extends RegionTask<T>> tasks) {
         return caller.callAll(env, name, Fanout.WIDTH, TIMEOUT_NANOS, tasks);
+    }
+
+    /// See [RegionCaller#sendCommitNotices].
+    public boolean sendCommitNotices(Timestamp start, Timestamp commit, List<ByteSlice> keys) {
+        return caller.sendCommitNotices(start, commit, keys);
     }
 
     /// See [RegionCaller#isLedHere].

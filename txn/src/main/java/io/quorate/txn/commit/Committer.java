@@ -229,6 +229,9 @@ public final class Committer {
         }
         if (driver.protocol() == CommitProtocol.ASYNC) {
             resolver.committed(plan.start(), commit);
+            if (calls.sendCommitNotices(plan.start(), commit, plan.keys())) {
+                return;
+            }
         }
         inBackground(
                 "commit-rest",

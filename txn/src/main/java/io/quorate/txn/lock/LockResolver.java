@@ -152,7 +152,9 @@ public final class LockResolver {
         }
         // A second lock of an ended transaction is seldom the last one: there may be a million.
         if (known instanceof Decision.Committed(Timestamp commit) && !commit.isAfter(read)) {
-            if (read.millis() - commit.millis() >= COORDINATOR_MILLIS) {
+            // Such a reader has already waited at the leader for the notice, which may be lost.
+            if ((mayReadThrough && met.protocol() == CommitProtocol.ASYNC)
+                    || read.millis() - commit.millis() >= COORDINATOR_MILLIS) {
                 resolveBehind(met, known);
             }
             return mayReadThrough

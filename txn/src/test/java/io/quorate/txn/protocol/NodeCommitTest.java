@@ -75,12 +75,9 @@ class NodeCommitTest {
         }
 
         cluster.sleep(15);
-        assertThat(cluster.metric(LEADER, FSYNCS) - fsyncs).isEqualTo(regions == 1 ? 1 : 2);
+        assertThat(cluster.metric(LEADER, FSYNCS) - fsyncs).isEqualTo(1);
         assertThat(cluster.calls)
-                .isEqualTo(
-                        !isRemote
-                                ? List.of()
-                                : regions == 1 ? List.of(SINGLE) : List.of(BATCH, BATCH));
+                .isEqualTo(!isRemote ? List.of() : regions == 1 ? List.of(SINGLE) : List.of(BATCH));
     }
 
     @Test
@@ -144,9 +141,8 @@ class NodeCommitTest {
                 Transaction transaction = cluster.writing(REGIONS, "row", "1");
                 cluster.calls.clear();
                 transaction.commit(Timestamp.MAX);
-                assertThat(cluster.calls).startsWith(BATCH, SINGLE);
                 cluster.sleep(15);
-                assertThat(cluster.calls).containsExactlyInAnyOrder(BATCH, SINGLE, BATCH, SINGLE);
+                assertThat(cluster.calls).containsExactly(BATCH, SINGLE);
                 assertThat(cluster.read("row")).containsOnly("1");
             });
         }
@@ -174,17 +170,22 @@ class NodeCommitTest {
         }
     }
 
-    /// The deferred commit of the first transaction holds the latch.
+    /// The first transaction's entry holds the latch for a Raft round.
     @Test
     void aRegionThatWaitsForALatchDelaysNoOther() {
         try (OneLeader cluster = new OneLeader(6, 1, 1, false)) {
+            cluster.delayReplication(Duration.ofMillis(20));
             cluster.run(() -> {
-                cluster.put(2, "row", "1");
+                Promise<Boolean> first = start(cluster, () -> cluster.put(1, "row", "1"));
                 cluster.sleep(1);
-                cluster.writes.clear();
-                cluster.put(REGIONS, "row", "2");
-                assertThat(cluster.writesOf(LEADER).getFirst().batch().writes())
-                        .anyMatch(write -> write.key().equals(key(REGIONS - 1, "row")));
+                long proposals = cluster.metric(LEADER, PROPOSALS);
+
+                Promise<Boolean> second = start(cluster, () -> cluster.put(REGIONS, "row", "2"));
+                cluster.sleep(1);
+
+                assertThat(cluster.metric(LEADER, PROPOSALS) - proposals).isEqualTo(REGIONS - 1);
+                assertThat(first.isDone()).isFalse();
+                assertThat(second.await()).isTrue();
                 assertThat(cluster.read("row")).containsOnly("2");
             });
         }

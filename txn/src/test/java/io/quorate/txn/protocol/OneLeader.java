@@ -7,13 +7,19 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
+import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.testing.RegionCluster;
+import io.quorate.sim.LinkQuality;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
 import io.quorate.tso.api.Timestamp;
@@ -21,14 +27,18 @@ import io.quorate.txn.Transactions;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
+import io.quorate.txn.api.WaitPolicy;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Three stores with ten regions or more, all led by the first store, and a gateway whose calls are recorded.
 final class OneLeader implements AutoCloseable {
@@ -85,7 +95,8 @@ final class OneLeader implements AutoCloseable {
         });
         world.runFor(Duration.ofSeconds(4));
         run(() -> put(regions, "warm", "0"));
-        world.runFor(Duration.ofMillis(200));
+        // Until the commit records are logged.
+        world.runFor(Duration.ofMillis(1_200));
     }
 
     static ByteSlice key(int region, String row) {
@@ -119,6 +130,74 @@ final class OneLeader implements AutoCloseable {
                         transaction.put(key(region, row), ByteSlice.utf8(value));
                     }
                 });
+    }
+
+    /// A transaction that has locked and written these rows.
+    Transaction locking(List<ByteSlice> keys, String value) {
+        return begin(
+                ProtocolWorld.SNAPSHOT,
+                transaction -> {
+                    transaction.lock(keys, WaitPolicy.WAIT);
+                    keys.forEach(key -> transaction.put(key, ByteSlice.utf8(value)));
+                });
+    }
+
+    /// Waits for a row's lock in one request, and returns its newest value.
+    String lockNewest(ByteSlice key) {
+        Timestamp start = stores.oracle().next();
+        RegionReply.Locked locked =
+                (RegionReply.Locked)
+                        ask(
+                                key,
+                                header ->
+                                        new RegionRequest.PessimisticLock(
+                                                header,
+                                                List.of(key),
+                                                key,
+                                                start,
+                                                start,
+                                                3_000,
+                                                1_000,
+                                                false,
+                                                true,
+                                                true));
+        return Objects.requireNonNull(locked.values().getFirst()).toUtf8();
+    }
+
+    RegionReply.Answer ask(ByteSlice key, Function<RegionHeader, RegionRequest> request) {
+        if (router.send(key, 10_000 * MILLI, request)
+                instanceof SendResult.Answered(RegionReply.Answer answer)) {
+            return answer;
+        }
+        throw new AssertionError("no answer for " + key.toUtf8());
+    }
+
+    /// Starts work on the gateway.
+    <T> Promise<T> start(Supplier<T> work) {
+        Promise<T> result = new Promise<>();
+        env.tasks().start("client", () -> result.complete(work.get()));
+        return result;
+    }
+
+    /// Has each Raft round of the leader take that long. As over TCP, no append overtakes another.
+    void delayReplication(Duration round) {
+        LinkQuality steady = new LinkQuality(round.toNanos() / 2, round.toNanos() / 2, 0, 0, 0, 0);
+        for (NodeId follower : RegionCluster.NODES.subList(1, RegionCluster.NODES.size())) {
+            world.network().quality(LEADER, follower, steady);
+            world.network().quality(follower, LEADER, steady);
+        }
+    }
+
+    /// The keys that have locks in a store's engine.
+    List<ByteSlice> storedLocks(NodeId node) {
+        List<ByteSlice> keys = new ArrayList<>();
+        try (EngineSnapshot snapshot = stores.node(node).engine().snapshot();
+                EngineSnapshot.Cursor locks = snapshot.cursor(Family.LOCK, ByteSlice.EMPTY, null)) {
+            for (locks.seekToFirst(); locks.valid(); locks.next()) {
+                keys.add(locks.key());
+            }
+        }
+        return keys;
     }
 
     void put(int regions, String row, String value) {

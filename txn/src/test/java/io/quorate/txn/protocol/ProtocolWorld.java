@@ -23,6 +23,9 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StaleSnapshot;
+import io.quorate.region.internal.RegionCall;
+import io.quorate.region.internal.RegionCallCodec;
+import io.quorate.region.internal.RegionCaller;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
@@ -34,6 +37,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WriteMemory;
+import io.quorate.txn.call.RegionCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -113,6 +117,9 @@ final class ProtocolWorld implements AutoCloseable {
             split("m");
             split("t");
             observer.put("a0", "0", "m0", "0", "t0", "0");
+            sleep(5);
+            // The scan has the leaders log their decisions.
+            assertThat(locks()).isEmpty();
             sleep(50);
         });
     }
@@ -339,7 +346,33 @@ final class ProtocolWorld implements AutoCloseable {
             return env.metrics().snapshot().getOrDefault(name, 0L);
         }
 
-        private final class Tapped implements RegionClient {
+        private final class Tapped implements RegionClient, RegionCaller {
+            @Override
+            public SendResult call(
+                    ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionCall> call) {
+                return send(key, timeoutNanos, call.andThen(RegionCallCodec::toReleased));
+            }
+
+            /// The tap sees the notice for each region as a commit request. Every fourth seed sends requests instead.
+            @Override
+            public boolean sendCommitNotices(
+                    Timestamp start, Timestamp commit, List<ByteSlice> keys) {
+                if (world.seed() % 4 == 2) {
+                    return false;
+                }
+                for (List<ByteSlice> some : new RegionCalls(env, router).batches(keys)) {
+                    RegionRequest shown = new RegionRequest.Commit(ANY, some, start, commit);
+                    env.tasks().start("notice", () -> tap.send(shown, this::sendNotice));
+                }
+                return true;
+            }
+
+            private SendResult sendNotice(RegionRequest passed) {
+                RegionRequest.Commit commit = (RegionRequest.Commit) passed;
+                router.sendCommitNotices(commit.start(), commit.commit(), commit.keys());
+                return new SendResult.Answered(new RegionReply.Done(null));
+            }
+
             @Override
             public SendResult send(
                     ByteSlice key,

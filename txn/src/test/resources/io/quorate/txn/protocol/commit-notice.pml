@@ -138,14 +138,20 @@ active proctype regions() {
     od
 }
 
+#define followsCommit (seenVersion > 0)
+
+#ifdef FAULT_PREDECESSOR_TAKEN_FOR_THIEF
+#define mayBePredecessor false
+#else
+#define mayBePredecessor (minCommit[HOT] <= seenVersion)
+#endif
+
 active proctype second() {
     atomic { !isLocked(HOT) -> isHeld = true };
-    bool followsCommit;
-    atomic { isHeld -> followsCommit = (status(HOT) != OPEN && status(HOT) != ROLLED_BACK) };
+    byte seenVersion; /* the version that it read */
+    atomic { isHeld -> seenVersion = (status(HOT) == ROLLED_BACK -> 0 : status(HOT)) };
     if
-#ifdef FAULT_PREDECESSOR_TAKEN_FOR_THIEF
-    :: atomic { !isHeld && isLocked(HOT) -> assert(!followsCommit) } /* It fails, though nobody used its lost lock. */
-#endif
+    :: atomic { !isHeld && isLocked(HOT) && !mayBePredecessor -> assert(!followsCommit) } /* It reports its lock as lost. */
     :: atomic { mayWrite(HOT) && (isHeld || !isLocked(HOT)) ->
 #ifndef FAULT_WRITE_WITHOUT_DECISION
             if

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Lets one command at a time work on a key: from reading the key's records until what it wants to
@@ -49,8 +50,8 @@ public final class Latches {
             return isBlocking;
         }
 
-        public boolean isFirst() {
-            return turn.isDone();
+        public List<ByteSlice> keys() {
+            return keys;
         }
 
         /// Gives the keys to the next in line. Only once.
@@ -87,11 +88,19 @@ public final class Latches {
         return holding;
     }
 
-    /// Whether a command waits for one of the keys.
-    public boolean hasWaiters(List<ByteSlice> keys) {
+    /// The latches of up to `keysMax` of the keys that nobody holds.
+    ///
+    /// @param wanted asked while nobody can take the key; must not block
+    public Holding acquireFree(List<ByteSlice> keys, Predicate<ByteSlice> wanted, int keysMax) {
         lock.lock();
         try {
-            return !waiting.isEmpty() && keys.stream().anyMatch(waiting::containsKey);
+            List<ByteSlice> free = new ArrayList<>();
+            for (int i = 0; i < keys.size() && free.size() < keysMax; i++) {
+                if (!holders.containsKey(keys.get(i)) && wanted.test(keys.get(i))) {
+                    free.add(keys.get(i));
+                }
+            }
+            return enqueue(free);
         } finally {
             lock.unlock();
         }

@@ -10,6 +10,7 @@ import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.LeaderMover;
+import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.ReferencePrefixes;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
@@ -104,6 +105,7 @@ final class BankRun implements AutoCloseable {
     /// @param given the faults; drawn from the seed where null
     private BankRun(long seed, Cluster.Switches switches, @Nullable FaultPlan given) {
         world = new SimWorld(seed);
+        LostNotices.bySeed(world);
         SimRandom random = world.random("run");
         hasSlices =
                 given == null

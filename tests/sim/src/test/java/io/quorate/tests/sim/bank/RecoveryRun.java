@@ -29,6 +29,7 @@ import io.quorate.tests.sim.Administrator;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.HaltJudge;
+import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
@@ -85,6 +86,7 @@ final class RecoveryRun implements AutoCloseable {
     RecoveryRun(long seed) {
         world = new SimWorld(seed);
         world.varyShortcuts();
+        LostNotices.bySeed(world);
         random = world.random("recovery");
         engines = new Engines(new GarbageConfig(random.between(3_000, 8_000), 500_000_000L));
         cluster = Cluster.withoutCollector(world, Cluster.drawSplits(world), this::startEngine);
@@ -326,6 +328,10 @@ final class RecoveryRun implements AutoCloseable {
                     }
                     return rows;
                 });
+    }
+
+    void loseAllNotices() {
+        LostNotices.all(world);
     }
 
     void runFor(Duration time) {

@@ -11,6 +11,7 @@ import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
+import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
@@ -60,6 +61,7 @@ final class SqlRun implements AutoCloseable {
     private SqlRun(long seed) {
         world = new SimWorld(seed);
         world.varyShortcuts();
+        LostNotices.bySeed(world);
         SimRandom random = world.random("run");
         hasSlices = MovingSlices.isChosen(seed, 2);
         workers =

@@ -17,6 +17,7 @@ import io.quorate.sim.check.Anomaly;
 import io.quorate.tests.sim.Administrator;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.LeaderMover;
+import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.ReferencePrefixes;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
@@ -71,6 +72,7 @@ final class IsolationRun {
     static Outcome run(long seed) {
         try (SimWorld world = new SimWorld(seed)) {
             world.varyShortcuts();
+            LostNotices.bySeed(world);
             return new IsolationRun(world).run();
         }
     }

@@ -16,6 +16,7 @@ import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
+import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.SqlConversation;
 import java.time.Duration;
 import java.util.List;
@@ -51,6 +52,7 @@ final class Clients implements AutoCloseable {
         this.engines = engines;
         world = new SimWorld(seed);
         world.varyShortcuts();
+        LostNotices.bySeed(world);
         cluster = Cluster.withoutCollector(world, SplitConfig.STANDARD, this::opened);
         cluster.startAs(release);
         assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();

@@ -1,6 +1,7 @@
 package io.quorate.tests.sim.schedules;
 
 import io.quorate.common.env.Shortcut;
+import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.locks.SimulatedDatabase;
 import io.quorate.tests.sim.schedules.History.Event;
 import io.quorate.tests.sim.slices.MovingSlices;
@@ -150,6 +151,7 @@ final class Comparison implements AutoCloseable {
             if (clusterSeed % 2 == 1) {
                 cluster.decline(Shortcut.LOCAL_BUILD);
             }
+            LostNotices.bySeed(cluster.world());
             quorate = new Runner(cluster);
             quorate.install(schema);
         }
