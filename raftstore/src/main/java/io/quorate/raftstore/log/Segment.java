@@ -14,7 +14,10 @@ import org.slf4j.LoggerFactory;
 /// One file of the log. Written by the log writer; read by any thread.
 final class Segment implements Closeable {
     private static final Logger log = LoggerFactory.getLogger(Segment.class);
-    private static final int ZEROS_BYTES = 256 << 10;
+
+    /// Zeros are written in pieces of this size. Linux caches each piece as one folio, and counts all of it as dirty whenever a record
+    /// is written into it.
+    static final int ZEROS_BYTES = 16 << 10;
 
     private final SegmentHeader header;
     private final DiskFile file;

@@ -18,7 +18,6 @@ import org.slf4j.LoggerFactory;
 final class Spares {
     private static final Logger log = LoggerFactory.getLogger(Spares.class);
     private static final int COUNT = 2;
-    private static final int ZEROS_BYTES = 256 << 10;
 
     private final Env env;
     private final Disk disk;
@@ -121,7 +120,7 @@ final class Spares {
     private boolean make(String path) throws IOException {
         try (DiskFile file = disk.open(path)) {
             int end = wholeBytes();
-            ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(ZEROS_BYTES, end));
+            ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(Segment.ZEROS_BYTES, end));
             for (int at = 0; at < end; at += zeros.limit()) {
                 zeros.clear().limit(Math.min(zeros.capacity(), end - at));
                 try {
