@@ -1,79 +1,168 @@
-"""The steps of spread.sh: `spread.py measure LAYOUT "PORT..." "PID..."` prints a line of JSON, and `report` reads such lines."""
+"""The steps of spread.sh. A CLUSTER is one argument, with PID:SQL_PORT:HTTP_PORT of each node in the order of their ids.
+
+    prepare NEW_NODES CLUSTER    loads, scatters and warms up
+    measure PART CLUSTER...      prints a line of JSON for each workload, which runs on all the clusters at once
+    oracle NEW_NODES CLUSTER     prints a line of JSON for each number of clients
+    report                       turns those lines into Markdown
+"""
 
 import json
 import os
+import re
+import signal
 import subprocess
 import sys
 import time
 from collections import Counter
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
+from functools import partial
 from pathlib import Path
+from typing import NamedTuple
+from urllib.request import urlopen
 
-from threads import stat
+from quota import Jvm, limited
 
-ONE_LEADER = "one leader"
-WAREHOUSES = int(os.environ["WAREHOUSES"])
-CLIENTS = int(os.environ.get("CLIENTS", "12"))
+QUOTA = float(os.environ.get("QUOTA", "0.25"))
+CLIENTS_PER_NODE = int(os.environ.get("CLIENTS_PER_NODE", "8"))
+WAREHOUSES_PER_NODE = int(os.environ.get("WAREHOUSES_PER_NODE", "4"))
+SHRINK = int(os.environ.get("TPCC_SHRINK", "20"))
+SECONDS_PER_RUN = int(os.environ.get("SECONDS_PER_RUN", "30"))
+WARM_UP_SECONDS = int(os.environ.get("WARM_UP_SECONDS", "60"))
+SETTLE_SECONDS = int(os.environ.get("SETTLE_SECONDS", "180"))
+
+SHORT_RUN_SECONDS = max(1, SECONDS_PER_RUN // 4)
+ORACLE_CLIENTS_PER_NODE = (1, 32)
 POLL_SECONDS = 2
 STEADY_POLLS = 3
 
+# A run beyond one of these limits is marked in the report.
+JIT_SHARE_MAX = 0.1
+QUOTA_USE_MIN = 0.9
+IDLE_CORES_MIN = 0.1
 
-def ask(port: str, statement: str) -> list[list[str]]:
-    command = ["psql", "-qXAt", "-h", "127.0.0.1", "-p", port, "-U", "quorate", "-d", "quorate", "-c", statement]
-    return [line.split("|") for line in subprocess.check_output(command, text=True).splitlines()]
+
+class Node:
+    def __init__(self, text: str) -> None:
+        pid, self.port, self.http_port = text.split(":")
+        self.jvm = Jvm(int(pid))
+
+    def ask(self, statement: str) -> list[list[str]]:
+        output = subprocess.check_output(["psql", "-qXAt", "-c", statement, url_of([self])], text=True)
+        return [line.split("|") for line in output.splitlines()]
+
+    def timestamps(self) -> float:
+        """How many it has handed out as the oracle's leader."""
+        with urlopen(f"http://127.0.0.1:{self.http_port}/metrics") as page:
+            return float(re.search(r"^quorate_tso_timestamps_total\S* (\S+)", page.read().decode(), re.MULTILINE)[1])
 
 
-def layout_of(port: str) -> list[list[str]]:
+Cluster = list[Node]
+
+
+class Use(NamedTuple):
+    """Rates over a time. The lists are by node."""
+
+    cores: list[float]
+    timestamps: list[float]
+    jit_cores: float
+    idle_cores: float
+
+
+def url_of(nodes: list[Node]) -> str:
+    return "postgresql://quorate@" + ",".join(f"127.0.0.1:{node.port}" for node in nodes) + "/quorate"
+
+
+def tpcc_command(step: str, nodes: list[Node], *options: object) -> list[str]:
+    """A client lives for one run, in which its optimizing compiler would take more CPU time than it saves."""
+    java = f"QUORATE_JAVA_OPTS={os.environ['QUORATE_JAVA_OPTS']} -XX:TieredStopAtLevel=1"
+    return ["env", java, os.environ["QUORATE"], "tpcc", step, "--url", url_of(nodes), *map(str, options)]
+
+
+def layout_of(cluster: Cluster) -> list[list[str]]:
     """The slice, leader and replicas of the regions of the warehouses' group, each combination once."""
-    return ask(
-        port,
+    return cluster[0].ask(
         "select distinct slice, leader, array_to_string(replicas, ',') from quorate_internal.table_regions"
-        " where colocation_group = 'tpcc_warehouse' order by 1, 2, 3",
+        " where colocation_group = 'tpcc_warehouse' order by 1, 2, 3"
     )
 
 
-def replicas_per_node(layout: list[list[str]], nodes: int) -> list[int]:
-    counts = Counter(node for _, _, replicas in layout for node in replicas.split(","))
-    return [counts[str(node)] for node in range(1, nodes + 1)]
-
-
-def fault_of(name: str, layout: list[list[str]], port: str, nodes: int) -> str | None:
-    """Why the regions are not yet where the layout wants them."""
-    if name == ONE_LEADER:
-        leaders = ask(port, "select distinct leader from quorate_internal.table_regions")
-        return None if len(leaders) == 1 and leaders[0] != [""] else f"the leaders are {leaders}"
-    if len(layout) != WAREHOUSES or len({each[0] for each in layout}) != WAREHOUSES:
+def fault_of(layout: list[list[str]], nodes: int) -> str | None:
+    """Why the slices are not yet spread evenly."""
+    warehouses = WAREHOUSES_PER_NODE * nodes
+    if len(layout) != warehouses or len({each[0] for each in layout}) != warehouses:
         return f"the regions of some slices are on different nodes: {layout}"
     leaders = Counter(leader for _, leader, _ in layout)
-    if any(leaders[str(node)] != WAREHOUSES // nodes for node in range(1, nodes + 1)):
+    if any(leaders[str(node)] != WAREHOUSES_PER_NODE for node in range(1, nodes + 1)):
         return f"the nodes lead {dict(leaders)} slices"
-    replicas = replicas_per_node(layout, nodes)
-    if sum(replicas) != 3 * WAREHOUSES or any(abs(count - 3 * WAREHOUSES // nodes) > 1 for count in replicas):
-        return f"the nodes hold {replicas} slices"
+    replicas = Counter(node for _, _, members in layout for node in members.split(","))
+    if replicas.total() != 3 * warehouses or any(abs(count - 3 * WAREHOUSES_PER_NODE) > 1 for count in replicas.values()):
+        return f"the nodes hold {dict(replicas)} slices"
     return None
 
 
-def settle(name: str, port: str, nodes: int) -> list[list[str]]:
-    """Waits until the layout is reached, and nothing moves any more."""
-    deadline = time.monotonic() + int(os.environ.get("SETTLE_SECONDS", "180"))
-    if name != ONE_LEADER:
-        # SCATTER deals to the nodes that its gateway knows to be live.
-        while sum("live" in node for node in ask(port, "show nodes")) < nodes:
-            if time.monotonic() > deadline:
-                sys.exit(f"{name}: not all nodes are live")
-            time.sleep(POLL_SECONDS)
-        ask(port, "alter table tpcc_warehouse scatter")
+def settle(cluster: Cluster) -> list[list[str]]:
+    """Waits until the slices are spread evenly, and nothing moves any more."""
+    deadline = time.monotonic() + SETTLE_SECONDS
     previous, steady = None, 0
     while True:
-        layout = layout_of(port)
-        fault = fault_of(name, layout, port, nodes)
+        layout = layout_of(cluster)
+        fault = fault_of(layout, len(cluster))
         steady = steady + 1 if fault is None and layout == previous else 0
         if steady == STEADY_POLLS:
             return layout
         if time.monotonic() > deadline:
-            sys.exit(f"{name}: {fault or 'regions keep moving'}")
+            sys.exit(f"spread.py: {fault or 'regions keep moving'}")
         previous = layout
         time.sleep(POLL_SECONDS)
+
+
+def scatter(cluster: Cluster) -> None:
+    gateway = cluster[0]
+    deadline = time.monotonic() + SETTLE_SECONDS
+    # SCATTER deals to the nodes that its gateway knows to be live.
+    while sum("live" in node for node in gateway.ask("show nodes")) < len(cluster):
+        if time.monotonic() > deadline:
+            sys.exit("spread.py: not all nodes are live")
+        time.sleep(POLL_SECONDS)
+    cuts = ",".join(f"({warehouse})" for warehouse in range(2, WAREHOUSES_PER_NODE * len(cluster) + 1))
+    gateway.ask(f"alter table tpcc_warehouse split at {cuts}")
+    gateway.ask("alter table tpcc_warehouse scatter")
+
+
+def watch(nodes: list[Node], seconds: int) -> Use:
+    def read() -> list[float]:
+        _, _, _, _, idle, iowait, *_ = Path("/proc/stat").read_text().split()
+        return [
+            time.monotonic(),
+            sum(node.jvm.jit_seconds() for node in nodes),
+            (int(idle) + int(iowait)) / os.sysconf("SC_CLK_TCK"),
+            *(node.jvm.work_seconds() for node in nodes),
+            *(node.timestamps() for node in nodes),
+        ]
+
+    first = read()
+    time.sleep(max(0, first[0] + seconds - time.monotonic()))
+    elapsed, *counts = (after - before for before, after in zip(first, read(), strict=True))
+    jit, idle, *by_node = (count / elapsed for count in counts)
+    return Use(by_node[: len(nodes)], by_node[len(nodes) :], jit, idle)
+
+
+@contextmanager
+def running(commands: list[list[str]]) -> Iterator[list[subprocess.Popen]]:
+    with ExitStack() as stack:
+        clients = []
+        for command in commands:
+            clients.append(stack.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)))
+            stack.callback(clients[-1].kill)
+        yield clients
+
+
+def rate_of(client: subprocess.Popen, pattern: str) -> float:
+    output = client.stdout.read()
+    if client.wait() != 0:
+        sys.exit(f"{output}spread.py: a client failed: {' '.join(client.args)}")
+    return float(re.search(pattern, output, re.MULTILINE)[1])
 
 
 def gateway_of(client: int, nodes: int) -> int:
@@ -84,64 +173,159 @@ def gateway_of(client: int, nodes: int) -> int:
     return leader if leader == stays else others[(others.index(leader) + 1) % len(others)]
 
 
-def cpu_seconds(pid: str) -> tuple[float, float]:
-    """Of a process, and of its JIT compilers."""
-    jit = 0.0
-    for task in Path("/proc", pid, "task").iterdir():
-        with suppress(FileNotFoundError, ProcessLookupError):  # The thread has just ended.
-            name, seconds = stat(task)
-            jit += seconds if "CompilerThre" in name else 0
-    return stat(Path("/proc", pid))[1], jit
+def tpcc(clusters: list[Cluster], seconds: int) -> tuple[float, Use]:
+    commands = []
+    for cluster in clusters:
+        gateways = [cluster[gateway_of(client, len(cluster))] for client in range(CLIENTS_PER_NODE * len(cluster))]
+        commands.append(tpcc_command("run", gateways, "--clients", len(gateways), "--warm-up", SHORT_RUN_SECONDS, "--seconds", seconds))
+    with running(commands) as clients:
+        for client in clients:
+            next((line for line in client.stdout if line.startswith("Measuring")), None)
+        use = watch(sum(clusters, []), seconds)
+        return sum(rate_of(client, r"^all +\d+ +(\S+)") for client in clients), use
 
 
-def measure(name: str, ports: list[str], pids: list[str]) -> None:
-    print(f"{name}: placing", file=sys.stderr)
-    layout = settle(name, ports[0], len(ports))
-    hosts = ",".join(f"127.0.0.1:{ports[gateway_of(client, len(ports))]}" for client in range(CLIENTS))
-    command = [
-        *(os.environ["QUORATE"], "tpcc", "run", "--url", f"postgresql://quorate@{hosts}/quorate"),
-        *("--clients", str(CLIENTS), "--warm-up", os.environ.get("WARM_UP_SECONDS", "75")),
-        *("--seconds", os.environ.get("SECONDS_PER_RUN", "30")),
-    ]
-    readings, totals = [], []
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as run:
-        for line in run.stdout:
-            if line.startswith(("Measuring", "transaction")):
-                readings.append([cpu_seconds(pid) for pid in pids])
-            if line.startswith("all "):
-                totals = line.split()
-            print(line, end="", file=sys.stderr)
-    if run.returncode != 0:
-        sys.exit(f"{name}: the workload failed")
-    used = [(after[0] - before[0], after[1] - before[1]) for before, after in zip(*readings, strict=True)]
-    result = {
-        "name": name,
-        "rate": float(totals[2]),
-        "millis": [1000 * (process - jit) / int(totals[1]) for process, jit in used],
-        "jit": sum(jit for _, jit in used),
-        "slices": replicas_per_node(layout, len(ports)),
-        "moved": layout_of(ports[0]) != layout,
+def pgbench(script: str, gateways: list[Node], clients_each: int, watched: list[Node], seconds: int) -> tuple[float, Use]:
+    command = ["pgbench", "-n", "-M", "prepared", "-f", "-", "-c", str(clients_each), "-T", str(seconds)]
+    with running([[*command, url_of([gateway])] for gateway in gateways]) as clients:
+        for client in clients:
+            client.stdin.write(script)
+            client.stdin.close()
+        use = watch(watched, seconds)
+        return sum(rate_of(client, r"^tps = (\S+)") for client in clients), use
+
+
+def point_reads(clusters: list[Cluster], seconds: int) -> tuple[float, Use]:
+    script = (
+        f"\\set warehouse random(1, {WAREHOUSES_PER_NODE * len(clusters[0])})\n"
+        f"\\set item random(1, {100_000 // SHRINK})\n"
+        "select s_quantity, s_data from tpcc_stock where s_w_id = :warehouse and s_i_id = :item;\n"
+    )
+    nodes = sum(clusters, [])
+    return pgbench(script, nodes, CLIENTS_PER_NODE, nodes, seconds)
+
+
+WORKLOADS = {name: {"tpcc": tpcc, "point_reads": point_reads}[name] for name in os.environ["WORKLOADS"].split()}
+
+
+def warm_up(runs: list[Callable[[], tuple[float, Use]]], new_nodes: int) -> None:
+    """Repeats the runs in turn, without quotas, until the JIT is idle in all of them or the time is up."""
+    deadline = time.monotonic() + WARM_UP_SECONDS * new_nodes
+    while True:
+        results = [run() for run in runs]
+        print("warming up:", "; ".join(f"{rate:.0f}/s, JIT {use.jit_cores:.2f} cores" for rate, use in results), file=sys.stderr)
+        if time.monotonic() > deadline or all(use.jit_cores <= JIT_SHARE_MAX * sum(use.cores) for _, use in results):
+            return
+
+
+def prepare(new_nodes: int, cluster: Cluster) -> None:
+    load = tpcc_command("load", cluster[:1], "--warehouses", WAREHOUSES_PER_NODE * len(cluster), "--shrink", SHRINK)
+    subprocess.run(load, stdout=sys.stderr, check=True)
+    scatter(cluster)
+    settle(cluster)
+    warm_up([partial(run, [cluster], SECONDS_PER_RUN if run is tpcc else SHORT_RUN_SECONDS) for run in WORKLOADS.values()], new_nodes)
+
+
+def record(**result: object) -> None:
+    """Also on stderr, so that a later failure loses no result."""
+    for stream in (sys.stdout, sys.stderr):
+        print(json.dumps(result), file=stream)
+
+
+def measure(part: str, clusters: list[Cluster]) -> None:
+    for workload, run in WORKLOADS.items():
+        layouts = [settle(cluster) for cluster in clusters]
+        with limited([node.jvm for cluster in clusters for node in cluster], QUOTA):
+            rate, use = run(clusters, SECONDS_PER_RUN)
+        record(part=part, workload=workload, rate=rate, moved=[layout_of(cluster) for cluster in clusters] != layouts, **use._asdict())
+    if "tpcc" in WORKLOADS:
+        for cluster in clusters:
+            subprocess.run(tpcc_command("check", cluster[:1]), stdout=sys.stderr, check=True)
+
+
+def oracle(new_nodes: int, cluster: Cluster) -> None:
+    """Clients on the other nodes draw timestamps, so that the oracle's node does nothing else."""
+
+    def draw(clients: int) -> tuple[float, Use]:
+        idle = watch(cluster, POLL_SECONDS).timestamps
+        host = cluster[idle.index(max(idle))]
+        gateways = [node for node in cluster if node is not host]
+        return pgbench("select txid_current();\n", gateways, clients, [host, *gateways], 2 * SHORT_RUN_SECONDS)
+
+    # READ COMMITTED may take a timestamp that was fetched ahead.
+    os.environ["PGOPTIONS"] = r"-c default_transaction_isolation=repeatable\ read"
+    warm_up([partial(draw, CLIENTS_PER_NODE)], new_nodes)
+    for clients in ORACLE_CLIENTS_PER_NODE:
+        rate, use = draw(clients)
+        record(part="oracle", clients=clients, rate=rate, moved=any(use.timestamps[1:]), **use._asdict())
+
+
+def doubts_of(result: dict) -> str:
+    has_quota = result["part"] != "oracle"
+    doubts = {
+        "JIT busy": result["jit_cores"] > JIT_SHARE_MAX * sum(result["cores"]),
+        "quota unused": has_quota and min(result["cores"]) < QUOTA_USE_MIN * QUOTA,
+        "machine saturated": has_quota and result["idle_cores"] < IDLE_CORES_MIN,
+        "placement changed": result["moved"],
     }
-    print(json.dumps(result))
+    return ", ".join(doubt for doubt, applies in doubts.items() if applies)
+
+
+def print_table(rows: list[dict[str, str]]) -> None:
+    if rows:
+        for cells in (rows[0], ["---"] * len(rows[0]), *(row.values() for row in rows)):
+            print("|", " | ".join(cells), "|")
+        print()
 
 
 def report() -> None:
-    one, three, six = results = [json.loads(line) for line in sys.stdin]
-    print("| Layout | Transactions/s | CPU ms per transaction | Busiest node | By node | Slices by node | JIT s |")
-    print("|---|---|---|---|---|---|---|")
-    for each in results:
-        millis = each["millis"]
-        print(
-            f"| {each['name']}{' (regions moved during the run)' if each['moved'] else ''} | {each['rate']:.0f}"
-            f" | {sum(millis):.2f} | {max(millis):.2f} | {', '.join(f'{node:.2f}' for node in millis)}"
-            f" | {', '.join(map(str, each['slices']))} | {each['jit']:.0f} |"
-        )
-    print(f"\nSpread over three nodes, a transaction takes {sum(three['millis']) / sum(one['millis']):.2f} × the CPU time.")
-    print(f"From three to six nodes, the busiest node's falls by {max(three['millis']) / max(six['millis']):.2f} ×.")
+    results = [json.loads(line) for line in sys.stdin]
+    runs = [each for workload in WORKLOADS for each in results if each.get("workload") == workload]
+    three = {each["workload"]: each["rate"] for each in runs if each["part"] == "three"}
+    print_table([
+        {
+            "Workload": each["workload"],
+            "Part": each["part"],
+            "Transactions/s": f"{each['rate']:.0f}",
+            "× three": f"{each['rate'] / three[each['workload']]:.2f}" if three else "",
+            "CPU ms each": f"{1000 * sum(each['cores']) / each['rate']:.2f}",
+            "Timestamps each": f"{sum(each['timestamps']) / each['rate']:.1f}",
+            f"% of {QUOTA} cores, by node": ", ".join(f"{100 * cores / QUOTA:.0f}" for cores in each["cores"]),
+            "JIT cores": f"{each['jit_cores']:.2f}",
+            "Idle cores": f"{each['idle_cores']:.2f}",
+            "Doubts": doubts_of(each),
+        }
+        for each in runs
+    ])
+    print_table([
+        {
+            "Clients per gateway": str(each["clients"]),
+            "Statements/s": f"{each['rate']:.0f}",
+            "Timestamps/s": f"{each['timestamps'][0]:.0f}",
+            "Cores of the oracle's node": f"{each['cores'][0]:.2f}",
+            "Timestamps/s per core": f"{each['timestamps'][0] / each['cores'][0]:.0f}",
+            "Doubts": doubts_of(each),
+        }
+        for each in results
+        if each["part"] == "oracle"
+    ])
+
+
+def cluster_of(text: str) -> Cluster:
+    return [Node(each) for each in text.split()]
 
 
 if __name__ == "__main__":
-    if sys.argv[1] == "measure":
-        measure(sys.argv[2], sys.argv[3].split(), sys.argv[4].split())
-    else:
-        report()
+    for ending in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(ending, signal.default_int_handler)  # so that the nodes are resumed
+    match sys.argv[1:]:
+        case ["prepare", count, text]:
+            prepare(int(count), cluster_of(text))
+        case ["measure", name, *texts]:
+            measure(name, [cluster_of(text) for text in texts])
+        case ["oracle", count, text]:
+            oracle(int(count), cluster_of(text))
+        case ["report"]:
+            report()
+        case _:
+            sys.exit(__doc__)
