@@ -62,7 +62,8 @@ final class FlushLoop implements ReplicaContext.Written {
     /// On a thread of its own: a flush takes long within RocksDB, and would keep a carrier of virtual threads.
     void start() {
         flushedAt = env.clock().nanos();
-        loop.start(LOOK_NANOS, this::look);
+        // Not aligned, or the replicas of a region would all flush at the same moment.
+        loop.start(() -> LOOK_NANOS, this::look);
     }
 
     /// Ends the loop and waits for a flush under way.

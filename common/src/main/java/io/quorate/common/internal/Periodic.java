@@ -44,11 +44,13 @@ public final class Periodic {
         return this;
     }
 
-    /// Starts the loop, and returns it. Once.
-    public Periodic start(long pauseNanos, Runnable round) {
-        return start(() -> pauseNanos, round);
+    /// Starts the loop with its rounds [aligned][Cadence] to those of other loops, and returns it. Once.
+    public Periodic start(long periodNanos, Runnable round) {
+        return start(() -> Cadence.pauseNanos(env.clock(), periodNanos), round);
     }
 
+    /// Starts the loop with exact pauses.
+    ///
     /// @param pauseNanos asked before each pause
     public Periodic start(LongSupplier pauseNanos, Runnable round) {
         Runnable loop = () -> run(pauseNanos, round);

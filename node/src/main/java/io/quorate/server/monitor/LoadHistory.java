@@ -31,8 +31,10 @@ final class LoadHistory {
 
     LoadHistory(Env env) {
         this.env = env;
-        startNanos = env.clock().nanos();
-        startSecond = env.clock().wallMillis() / 1000;
+        // Samples fall on whole seconds, when the node wakes for its other loops.
+        long wallMillis = env.clock().wallMillis();
+        startNanos = env.clock().nanos() - wallMillis % 1000 * 1_000_000;
+        startSecond = wallMillis / 1000;
         env.network().serve(NodeLoad.SERVICE, (_, count) -> own(count));
         sampledTotals = totals();
         sampler = new Periodic(env, "load-history").start(this::nanosToNextSample, this::sample);

@@ -387,6 +387,9 @@ public final class TcpNetwork implements Network, AutoCloseable {
                 return;
             }
             switch (frame) {
+                case Frame.Call ping when ping.id() == Frame.NO_CALL -> {
+                    // This end sends heartbeats of its own.
+                }
                 case Frame.Call call -> admitted.requests().answer(channel, call);
                 case Frame.Message message -> admitted.requests().take(message);
                 case Frame.Reply reply -> admitted.connection().answered(reply);

@@ -112,14 +112,14 @@ public final class RaftLoop {
         mailbox.post(event);
     }
 
-    /// As [#post], for what can wait until the loop has something else to do, or its next tick.
+    /// As [#post], for what can wait until the loop has something else to do, or for one tick.
     void leave(LoopEvent event) {
-        mailbox.leave(event);
+        mailbox.postWithin(tickNanos, event);
     }
 
     /// For the log writer. A follower's loop is woken by the next append anyway.
     void written(WriteTask task) {
-        mailbox.leave(new LoopEvent.Written(task));
+        leave(new LoopEvent.Written(task));
         if (task.isAwaited()) {
             mailbox.wake();
         }
@@ -167,10 +167,18 @@ public final class RaftLoop {
         while (!stopping) {
             events.clear();
             long before = env.clock().nanos();
-            long waitNanos = Math.clamp(nextTick - before, 0, pacer.waitNanos(before));
+            long idleTicks = idleTicks();
+            long waitNanos =
+                    Math.clamp(
+                            nextTick + idleTicks * tickNanos - before, 0, pacer.waitNanos(before));
             busy.rest(before);
             mailbox.drain(env, events, EVENTS_MAX, waitNanos);
-            busy.beginStep(env.clock().nanos());
+            long woken = env.clock().nanos();
+            // Ticks keep their phase, or followers that one event wakes would split their votes.
+            long skipped = Math.clamp(Math.ceilDiv(woken - nextTick, tickNanos), 0, idleTicks);
+            ticks += skipped;
+            nextTick += skipped * tickNanos;
+            busy.beginStep(woken);
             writer.beginRound();
             for (LoopEvent event : events) {
                 handle(event);
@@ -184,6 +192,13 @@ public final class RaftLoop {
             }
             finishRound(now);
         }
+    }
+
+    /// How many of the next ticks have nothing to do unless an event arrives.
+    private long idleTicks() {
+        return awake.isEmpty() && commitsAsked.isEmpty()
+                ? TICKS_PER_LOOK_AT_LOG - 1 - ticks % TICKS_PER_LOOK_AT_LOG
+                : 0;
     }
 
     private void handle(LoopEvent event) {

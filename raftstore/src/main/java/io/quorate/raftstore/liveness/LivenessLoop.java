@@ -5,6 +5,7 @@ import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.internal.Cadence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -130,7 +131,8 @@ public final class LivenessLoop {
                 reportStall("raft-liveness", now - nextAsk);
                 beat(now);
                 measure(now);
-                nextAsk = now + times.askNanos();
+                nextAsk =
+                        env.clock().bootNanos() + Cadence.pauseNanos(env.clock(), times.askNanos());
             }
             long next = Math.min(nextAsk - now, liveness.expire(now) - now);
             events.clear();

@@ -28,8 +28,9 @@ public final class TimestampAllocator {
     /// How far ahead of physical time the limit is set.
     public static final long WINDOW_MILLIS = 1_500;
 
-    /// How much of the window is left when the next one is asked for.
-    public static final long EXTEND_MILLIS = 500;
+    /// How much of the window is left when the next one is asked for. It exceeds the half second between the requests of an
+    /// idle cluster, so that none of them finds the window used up.
+    public static final long EXTEND_MILLIS = 550;
 
     /// The most that physical time follows the local wall clock in one step.
     public static final long JUMP_MILLIS_MAX = 10_000;

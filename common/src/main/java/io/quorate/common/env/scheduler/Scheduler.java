@@ -173,16 +173,23 @@ public final class Scheduler {
         @Override
         public boolean check(long nowNanos, long limitNanos) {
             boolean isBusy = false;
-            long foregroundNanos = 0;
             for (Shard shard : shards) {
                 isBusy |= shard.check(nowNanos, limitNanos);
-                foregroundNanos += shard.foregroundNanos();
             }
             for (Shard shard : peerShards) {
                 isBusy |= shard.check(nowNanos, limitNanos);
             }
-            bulk.adjust(nowNanos, foregroundNanos, parallelism.idleProcessors());
             return isBusy;
+        }
+
+        @Override
+        public void sampleLoad(long nowNanos) {
+            long foregroundNanos = 0;
+            for (Shard shard : shards) {
+                foregroundNanos += shard.foregroundNanos();
+            }
+            parallelism.adjust(nowNanos);
+            bulk.adjust(nowNanos, foregroundNanos, parallelism.idleProcessors());
         }
 
         @Override

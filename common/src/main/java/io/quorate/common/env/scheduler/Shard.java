@@ -148,6 +148,8 @@ public final class Shard {
         (strand.isUrgent() ? urgent : ordinary).add(strand);
         if (active.get() == 0) {
             wakeOne();
+            // The polling carrier may be blocked in a handler.
+            watchdog.watch();
         }
     }
 

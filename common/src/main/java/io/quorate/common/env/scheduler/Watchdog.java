@@ -14,7 +14,11 @@ final class Watchdog {
     /// On a saturated machine the kernel's time slices cause longer delays than this.
     private static final long SATURATED_TICK_NANOS = 8_000_000;
 
-    private static final long IDLE_NANOS = 100_000_000;
+    private static final long IDLE_NANOS = 1_000_000_000;
+    private static final long RETRY_NANOS = 100_000_000;
+
+    /// Work that ends within this time is housekeeping, which costs less than sampling the machine's load for it.
+    private static final long BURST_NANOS = 50_000_000;
 
     private final Carriers carriers;
     private final Parallelism parallelism;
@@ -28,9 +32,16 @@ final class Watchdog {
     /// Whether a carrier has begun a round since the last tick.
     private volatile boolean sawWork;
 
+    // Owned by its thread.
+    private long wokenNanos = System.nanoTime();
+    private long sampledNanos = wokenNanos;
+
     interface Carriers {
         /// Replaces carriers whose task began over `limitNanos` ago. Returns whether any is active.
         boolean check(long nowNanos, long limitNanos);
+
+        /// Adapts their limits to the machine's load.
+        void sampleLoad(long nowNanos);
 
         boolean exist();
     }
@@ -45,7 +56,7 @@ final class Watchdog {
         this.parallelism = parallelism;
     }
 
-    /// A carrier begins a round.
+    /// A carrier begins a round, or is woken for one.
     void watch() {
         if (!sawWork) {
             sawWork = true;
@@ -108,7 +119,7 @@ final class Watchdog {
                     tick();
                 } catch (OutOfMemoryError transientShortage) {
                     // Nothing else would replace a blocked carrier, so it tries again.
-                    LockSupport.parkNanos(IDLE_NANOS);
+                    LockSupport.parkNanos(RETRY_NANOS);
                 }
             }
             isRunning.set(false);
@@ -116,7 +127,7 @@ final class Watchdog {
     }
 
     private boolean isNeeded() {
-        return carriers.exist() || !alarms.isEmpty();
+        return !alarms.isEmpty() || carriers.exist();
     }
 
     private void tick() {
@@ -127,7 +138,10 @@ final class Watchdog {
         long sleepNanos = ringAlarms(now);
         boolean isBusy = carriers.check(now, tickNanos);
         if (isBusy || wasBusy) {
-            parallelism.adjust(now);
+            if (now - wokenNanos >= BURST_NANOS || now - sampledNanos >= IDLE_NANOS) {
+                sampledNanos = now;
+                carriers.sampleLoad(now);
+            }
             // Carriers that mostly wait for messages, as a follower's do, are checked less often.
             LockSupport.parkNanos(
                     isBusy ? tickNanos : Math.clamp(sleepNanos, tickNanos, SATURATED_TICK_NANOS));
@@ -136,6 +150,7 @@ final class Watchdog {
         isIdle = true;
         if (!sawWork) {
             LockSupport.parkNanos(sleepNanos);
+            wokenNanos = System.nanoTime();
         }
         isIdle = false;
     }

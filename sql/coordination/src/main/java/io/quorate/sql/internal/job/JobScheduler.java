@@ -4,6 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Cadence;
 import io.quorate.common.internal.Periodic;
 import io.quorate.common.internal.Periodic.Option;
 import io.quorate.sql.lock.SessionLocks;
@@ -57,7 +58,7 @@ final class JobScheduler {
     }
 
     void start() {
-        loop.start(() -> source.interval().toNanos(), this::poll);
+        loop.start(() -> Cadence.pauseNanos(env.clock(), source.interval().toNanos()), this::poll);
     }
 
     /// Abandons the running work, and waits a few seconds for its end.

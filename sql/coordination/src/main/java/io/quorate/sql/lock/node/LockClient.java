@@ -8,6 +8,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.Cadence;
 import io.quorate.common.internal.Periodic;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockListing;
@@ -270,7 +271,9 @@ public final class LockClient {
             woken.clear();
             env.tasks().attempt("lock-lease", this::renew);
             boolean isAnswered = !Boolean.FALSE.equals(lastRound().peek());
-            wakeups.drain(env, woken, Integer.MAX_VALUE, isAnswered ? RENEW_NANOS : RETRY_NANOS);
+            long pauseNanos =
+                    isAnswered ? Cadence.pauseNanos(env.clock(), RENEW_NANOS) : RETRY_NANOS;
+            wakeups.drain(env, woken, Integer.MAX_VALUE, pauseNanos);
         }
     }
 
