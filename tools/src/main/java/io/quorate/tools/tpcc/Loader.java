@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
@@ -170,7 +171,8 @@ public final class Loader {
                     district,
                     DATE,
                     FIRST_PAYMENT,
-                    random.letters(12, 24));
+                    random.letters(12, 24),
+                    new UUID(district, customer));
         }
     }
 

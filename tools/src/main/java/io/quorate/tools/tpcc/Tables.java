@@ -3,6 +3,8 @@ package io.quorate.tools.tpcc;
 import java.util.List;
 
 /// The schema. Names have a prefix because a load drops the tables.
+///
+/// The specification gives the history no key. Here it has one that begins with the warehouse, or one node would take all its rows.
 final class Tables {
     static final List<String> NAMES =
             List.of(
@@ -47,7 +49,8 @@ final class Tables {
                     CREATE TABLE tpcc_history (
                         h_c_w_id int NOT NULL, h_c_d_id int NOT NULL, h_c_id int NOT NULL,
                         h_w_id int NOT NULL, h_d_id int NOT NULL,
-                        h_date timestamp NOT NULL, h_amount numeric(6, 2) NOT NULL, h_data varchar(24) NOT NULL)\
+                        h_date timestamp NOT NULL, h_amount numeric(6, 2) NOT NULL, h_data varchar(24) NOT NULL,
+                        h_id uuid DEFAULT gen_random_uuid(), PRIMARY KEY (h_w_id, h_id))\
                     """,
                     """
                     CREATE TABLE tpcc_order (

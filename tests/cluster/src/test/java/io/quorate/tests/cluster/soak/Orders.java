@@ -54,7 +54,7 @@ final class Orders {
     private final AtomicLong attempts = new AtomicLong();
     private final AtomicLongArray ordersByNode;
 
-    /// @param keyColumns how many of its first columns are the primary key
+    /// @param keyColumns how many of its first columns are the primary key; 0 for a table that only gets inserts
     record Table(String name, int keyColumns) {}
 
     /// What had been acknowledged at some time.
