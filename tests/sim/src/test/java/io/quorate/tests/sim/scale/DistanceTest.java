@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.tests.sim.SqlConversation;
+import io.quorate.tools.tpcc.Scale;
+import io.quorate.tools.tpcc.Terminal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +90,45 @@ class DistanceTest {
             assertThat(roundTripsSince(beganNanos)).as("read %d", run).isZero();
         }
         assertThat(sites.node(0)).isNotEqualTo(leader);
+    }
+
+    /// A snapshot, the commit's timestamp and a Raft round. The items are led at a third site.
+    @Test
+    void aNewOrderOnItsLeaderTakesThreeRoundTrips() {
+        NodeId leader = sites.node(1);
+        // Enough items that an order seldom names one twice, which takes further snapshots.
+        Scale scale = new Scale(1, 1_000, 3);
+        sites.loadTpcc(scale);
+        sites.execute("ALTER TABLE tpcc_warehouse SPLIT AT (2)");
+        sites.execute("ALTER TABLE tpcc_item SPLIT AT (25)");
+        for (String table :
+                List.of(
+                        "warehouse",
+                        "district",
+                        "customer",
+                        "order",
+                        "new_order",
+                        "order_line",
+                        "stock")) {
+            sites.execute("ALTER TABLE tpcc_" + table + " TRANSFER LEADER TO " + leader.value());
+        }
+        lead("tpcc_item", sites.node(2), FAR);
+
+        List<Long> waited = new ArrayList<>();
+        sites.run(
+                leader,
+                () -> {
+                    Terminal terminal =
+                            new Terminal(SimJdbc.connection(sites.connect(leader)), scale, 0, 1);
+                    while (waited.size() < 2 * RUNS) {
+                        long beganNanos = sites.world.nowNanos();
+                        if (terminal.runNext().order().isPresent()) {
+                            waited.add(roundTripsSince(beganNanos));
+                        }
+                    }
+                });
+
+        assertThat(median(waited)).as("%s", waited).isEqualTo(3);
     }
 
     /// Moves the regions of a table, with any other tables that they hold.
