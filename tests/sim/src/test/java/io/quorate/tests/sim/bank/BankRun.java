@@ -12,6 +12,7 @@ import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.LeaderMover;
 import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.ReferencePrefixes;
+import io.quorate.tests.sim.ReferenceSeeds;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
 import io.quorate.tests.sim.slices.MovingSlices;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One run of a bank on a cluster of three nodes, under faults drawn from the seed: clients on every
 /// node move money, count it and use registers, and die with their node. In one run of four the keys are a co-location group with
-/// [moving slices][MovingSlices]. In one run of five, each account and register is a reference table.
+/// [moving slices][MovingSlices]. In two runs of five, each account and register is a reference table.
 final class BankRun implements AutoCloseable {
     private static final Duration OPENING_MAX = Duration.ofSeconds(30);
     private static final Duration FAULTS_LAST = Duration.ofSeconds(6);
@@ -70,6 +71,7 @@ final class BankRun implements AutoCloseable {
             int audits,
             long swept,
             long splits,
+            long copyReads,
             SliceChanges slices) {}
 
     /// Prints what came of the runs of the given seeds, for another JVM to be compared with.
@@ -149,6 +151,7 @@ final class BankRun implements AutoCloseable {
                 book.audits(),
                 cluster.swept(),
                 cluster.automaticSplits(),
+                cluster.everCounted("quorate_txn_reference_local_reads_total"),
                 slices);
     }
 
@@ -169,7 +172,7 @@ final class BankRun implements AutoCloseable {
 
     /// In each life of a node.
     private void startNode(Cluster.Node node) {
-        if (world.seed() % 5 == 2) {
+        if (ReferenceSeeds.includes(world.seed())) {
             new ReferencePrefixes(
                             Stream.concat(
                                             BankKeys.accounts().stream(),

@@ -23,16 +23,23 @@ class BankSimTest {
     @Test
     void moneyIsNeitherMadeNorLostUnderFaults() {
         LongAdder swept = new LongAdder();
+        LongAdder runs = new LongAdder();
+        LongAdder copyReads = new LongAdder();
         LongAdder splits = new LongAdder();
         AtomicReference<SliceChanges> slices = new AtomicReference<>(SliceChanges.NONE);
         new SeedRunner(4, 500)
                 .run(seed -> {
                     BankRun.Outcome outcome = BankRun.run(seed, Switches.NONE);
                     swept.add(outcome.swept());
+                    runs.increment();
+                    copyReads.add(outcome.copyReads());
                     splits.add(outcome.splits());
                     slices.accumulateAndGet(outcome.slices(), SliceChanges::plus);
                 });
         slices.get().judge(SliceChanges.FAULT_RUNS_MIN);
+        if (runs.sum() >= 4) {
+            assertThat(copyReads.sum()).as("reads of copies").isPositive();
+        }
         assertThat(splits.sum()).as("automatic splits").isPositive();
         assertThat(swept.sum()).as("old versions deleted meanwhile").isGreaterThan(1_000);
     }

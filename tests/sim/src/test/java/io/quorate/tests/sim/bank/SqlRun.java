@@ -12,6 +12,7 @@ import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.LostNotices;
+import io.quorate.tests.sim.ReferenceSeeds;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
@@ -24,7 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// The bank in SQL: sessions on every node of a cluster, under faults drawn from the seed. In every other run the tables are a
-/// co-location group with [moving slices][MovingSlices]. In one run of three, the accounts are a reference table.
+/// co-location group with [moving slices][MovingSlices]. In two runs of five, the accounts are a reference table.
 final class SqlRun implements AutoCloseable {
     private static final Duration OPENING_MAX = Duration.ofSeconds(30);
     private static final Duration FAULTS_LAST = Duration.ofSeconds(6);
@@ -86,7 +87,7 @@ final class SqlRun implements AutoCloseable {
         assertThat(world.runUntil(cluster::isOpen, OPENING_MAX)).as("the nodes open").isTrue();
         Cluster.Node first = cluster.node(Cluster.NODES.getFirst());
         world.run(first.env(), () -> client(first, "opening").open(hasSlices));
-        if (world.seed() % 3 == 2) {
+        if (ReferenceSeeds.includes(world.seed())) {
             world.run(first.env(), () -> client(first, "copying").makeAccountsAReferenceTable());
         }
         open = true;

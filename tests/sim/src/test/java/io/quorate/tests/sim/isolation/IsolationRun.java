@@ -19,6 +19,7 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.LeaderMover;
 import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.ReferencePrefixes;
+import io.quorate.tests.sim.ReferenceSeeds;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
@@ -32,7 +33,7 @@ import java.util.List;
 
 /// List appends at SERIALIZABLE and at REPEATABLE READ, and foreign key locks, under faults drawn from the seed.
 /// Meanwhile regions split and leaders move; in one run of four a node joins and is given replicas. In one run of six the keys
-/// are a co-location group with [moving slices][MovingSlices] instead. In one run of five, each list and parent is a reference table.
+/// are a co-location group with [moving slices][MovingSlices] instead. In two runs of five, each list and parent is a reference table.
 final class IsolationRun {
     private static final Duration FAULTS_LAST = Duration.ofSeconds(3);
     private static final NodeId SPARE = new NodeId(4);
@@ -139,7 +140,7 @@ final class IsolationRun {
 
     /// In each life of a node.
     private void startWorkers(Cluster.Node node) {
-        if (world.seed() % 5 == 4) {
+        if (ReferenceSeeds.includes(world.seed())) {
             referenceTables().start(node);
         }
         if (hasSlices) {

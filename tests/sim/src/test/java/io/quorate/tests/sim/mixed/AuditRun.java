@@ -104,6 +104,7 @@ final class AuditRun {
     static void run(Clients clients) {
         AuditRun run = new AuditRun(clients.world);
         clients.alone(run::create);
+        clients.maybeSetReference("owner");
         clients.startFaults(LENGTH);
         clients.start(1, AuditRun::moveLeaders);
         clients.start(6, run::work);

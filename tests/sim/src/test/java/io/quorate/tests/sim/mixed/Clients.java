@@ -17,6 +17,7 @@ import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.LostNotices;
+import io.quorate.tests.sim.ReferenceSeeds;
 import io.quorate.tests.sim.SqlConversation;
 import java.time.Duration;
 import java.util.List;
@@ -73,6 +74,15 @@ final class Clients implements AutoCloseable {
                         world.env().tasks().sleepNanos(POLL_NANOS);
                     }
                 });
+    }
+
+    /// Makes these reference tables in some of the runs.
+    void maybeSetReference(String... tables) {
+        if (ReferenceSeeds.includes(world.seed())) {
+            for (String table : tables) {
+                alone(sql -> sql.run("ALTER TABLE " + table + " SET (reference)"));
+            }
+        }
     }
 
     /// Starts clients that repeat the work, each time in a new session. They are dealt out to the nodes in turn.

@@ -35,6 +35,7 @@ final class ForwardedRun {
                                 + "; INSERT INTO account SELECT n, n, 0 FROM generate_series(1, %d) n"
                                         .formatted(ACCOUNTS)
                                 + "; CREATE TABLE journal (number serial PRIMARY KEY, transfer int, payer int, payee int); COMMIT"));
+        clients.maybeSetReference("account");
         ForwardedRun run = new ForwardedRun();
         clients.startFaults(LENGTH);
         if (clients.world.seed() % 2 == 0) {

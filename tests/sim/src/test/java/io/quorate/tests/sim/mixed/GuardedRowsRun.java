@@ -43,6 +43,7 @@ final class GuardedRowsRun {
                         "CREATE TABLE guarded (id int PRIMARY KEY, n int)"
                                 + "; INSERT INTO guarded SELECT generate_series(0, 4), 0"
                                 + "; ALTER TABLE guarded SPLIT AT (1), (2), (3), (4)"));
+        clients.maybeSetReference("guarded");
         GuardedRowsRun run = new GuardedRowsRun(clients.world);
         clients.start(3, run::write);
         clients.start(3, run::guard);

@@ -34,6 +34,7 @@ final class SerializableDdlRun {
         for (int table = 0; table < TABLES; table++) {
             Migrations migrations = tableOf(table);
             clients.alone(sql -> sql.run("BEGIN; " + migrations.create() + "; COMMIT"));
+            clients.maybeSetReference(migrations.table());
         }
         boolean hasFaults = clients.maybeStartFaults(LENGTH);
         for (int table = 0; table < TABLES; table++) {

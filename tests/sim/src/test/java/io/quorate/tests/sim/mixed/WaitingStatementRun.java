@@ -27,6 +27,7 @@ final class WaitingStatementRun {
                                         .formatted(CARTS, PRICE, CARTS * ITEMS)
                                 + "; CREATE TABLE total (id int PRIMARY KEY, amount bigint)"
                                 + "; INSERT INTO total VALUES (0, 0), (1, 0); COMMIT"));
+        clients.maybeSetReference("item", "total");
         WaitingStatementRun run = new WaitingStatementRun();
         boolean hasFaults = clients.maybeStartFaults(LENGTH);
         clients.start(1, ITEM::runOne);
