@@ -15,24 +15,23 @@ import io.quorate.txn.internal.ReferenceTables.Location;
 import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.read.SnapshotCursor;
 import io.quorate.txn.reference.ReferenceAccess;
-import io.quorate.txn.reference.ReferenceCopies;
+import io.quorate.txn.reference.SizeLimit;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.TreeSet;
 
 /// The steps that precede the commit of a transaction that has written, locked or redefined reference tables.
 final class ReferenceCommit {
     private final TransactionParts parts;
     private final TransactionLocks locks;
-    private final ReferenceCopies copies;
     private final ReferenceAccess access;
 
-    /// The bytes of the rows that it puts into each table that it writes.
-    private final Map<ReferenceTable, Long> written = new LinkedHashMap<>();
+    /// The tables whose copies the commit outdates.
+    private final Set<Long> changed = new TreeSet<>();
 
     /// The keys that only the prewrite locks for UPDATE, by the snapshot at which they were read.
     private final Map<Timestamp, List<ByteSlice>> exclusive = new TreeMap<>();
@@ -40,11 +39,10 @@ final class ReferenceCommit {
     private ReferenceCommit(TransactionParts parts) {
         this.parts = parts;
         locks = parts.locks();
-        copies = parts.services().copies();
         access = locks.references();
     }
 
-    /// @param redefined the new definitions of the tables that gain or lose the option, or move to other keys
+    /// @param redefined the tables that gain or lose the option, or move to other keys; with a definition if they gain it
     static void prepare(TransactionParts parts, Map<Long, Optional<ReferenceTable>> redefined) {
         ReferenceTables tables = parts.services().copies().tables();
         if (!parts.buffer().isEmpty() && !(tables.isEmpty() && redefined.isEmpty())) {
@@ -57,19 +55,10 @@ final class ReferenceCommit {
                 || isAnyIn(tables, locks.notedIn(RowLock.UPDATE))) {
             collect(tables);
         }
-        // The node's own copy can still serve these reads.
         redefined.values().forEach(table -> table.ifPresent(this::measure));
-        written.forEach((table, bytes) -> {
-            if (!redefined.containsKey(table.id()) && !copies.sizeLimitOf(table).allows(bytes)) {
-                measure(table);
-            }
-        });
+        redefined.keySet().stream().filter(tables::has).forEach(changed::add);
         exclusive.forEach(this::requireUnshared);
-        revokeLeases(
-                Stream.concat(
-                                written.keySet().stream().map(ReferenceTable::id),
-                                redefined.keySet().stream().filter(tables::has))
-                        .toList());
+        revokeLeases();
         locks.shareNoted();
     }
 
@@ -95,11 +84,7 @@ final class ReferenceCommit {
             Mutation mutation = all.mutations().get(i);
             boolean isRow = location.table().rows().contains(key);
             if (mutation.kind() != LockKind.LOCK) {
-                boolean putsRow = mutation.kind() == LockKind.PUT && isRow;
-                written.merge(
-                        location.table(),
-                        putsRow ? (long) key.length() + mutation.value().length() : 0,
-                        Long::sum);
+                changed.add(location.table().id());
             }
             // A pessimistic transaction has locked every entry that a foreign key can name.
             if (mutation.mode() == RowLock.UPDATE
@@ -121,7 +106,7 @@ final class ReferenceCommit {
                         false,
                         0,
                         new VisibleWrites(parts.buffer()).scan(table.rows(), false))) {
-            copies.sizeLimitOf(table).measure(table, rows);
+            SizeLimit.check(table, rows);
         }
     }
 
@@ -149,9 +134,9 @@ final class ReferenceCommit {
     }
 
     /// The regions know nothing of the snapshots that copies have served, so the commit has to follow a new timestamp.
-    private void revokeLeases(List<Long> tables) {
-        if (!tables.isEmpty()) {
-            tables.forEach(access::revokeLeases);
+    private void revokeLeases() {
+        if (!changed.isEmpty()) {
+            changed.forEach(access::revokeLeases);
             parts.snapshots().noteRead(parts.services().oracle().next());
         }
     }

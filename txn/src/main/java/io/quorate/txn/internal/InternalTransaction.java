@@ -114,9 +114,9 @@ public interface InternalTransaction {
     // The end.
 
     /// Declares that the commit changes whether a table is a reference table, or moves its rows to other keys. It then revokes the
-    /// copies and checks the size.
+    /// copies.
     ///
-    /// @param table null if it is none afterwards
+    /// @param table its definition if it gains the option, and the commit is to check its size; otherwise null
     void redefineReferenceTable(long id, @Nullable ReferenceTable table);
 
     Timestamp commit(Supplier<Timestamp> maxCommit);

@@ -6,6 +6,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Priority;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.event.Events;
 import io.quorate.common.memory.MemoryPool;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
@@ -35,7 +36,7 @@ public final class ReferenceCopies implements IndexCopy.Source {
 
     private static final long RETRY_NANOS = 100_000_000L;
 
-    /// The pause after a load that found no memory.
+    /// The pause after a load that found no memory, or too many rows.
     private static final long FULL_NANOS = 30_000_000_000L;
 
     /// The pause after a load is this many times its duration, which bounds the cost of a table that is written often.
@@ -61,8 +62,10 @@ public final class ReferenceCopies implements IndexCopy.Source {
     /// What the node keeps of one table from lease to lease.
     private static final class Slot {
         final AtomicBoolean isLoading = new AtomicBoolean();
-        final SizeLimit size = new SizeLimit();
         volatile @Nullable TableCopy copy;
+
+        /// Whether the table has been reported as too large since its last complete load.
+        volatile boolean isReported;
 
         // The earliest times for a new lease, and for another load under the present one.
         volatile long nextLeaseNanos;
@@ -131,10 +134,6 @@ public final class ReferenceCopies implements IndexCopy.Source {
         return lease != null && lease.covers(to);
     }
 
-    public SizeLimit sizeLimitOf(ReferenceTable table) {
-        return slotOf(table).size;
-    }
-
     /// The read lease, if the index is now as it was at the snapshot.
     @Nullable ReadLease leaseAt(Location location, Timestamp snapshot) {
         TableCopy copy = copyOf(location);
@@ -154,7 +153,7 @@ public final class ReferenceCopies implements IndexCopy.Source {
         Slot slot = slotOf(table);
         TableCopy last = slot.copy;
         TableCopy open = last != null && last.isOpenFor(table) ? last : null;
-        if ((open == null || open.index(location.index().range()) == null)
+        if ((open == null || (open.index(location.index().range()) == null && !open.isTooLarge()))
                 && env.clock().nanos() - (open == null ? slot.nextLeaseNanos : slot.nextLoadNanos)
                         >= 0
                 && slot.isLoading.compareAndSet(false, true)) {
@@ -236,9 +235,26 @@ public final class ReferenceCopies implements IndexCopy.Source {
                                 PAUSE_FACTOR * (nowNanos - beganNanos),
                                 RETRY_NANOS,
                                 PAUSE_NANOS_MAX);
-        if (!isComplete && copy.isOpenFor(table)) {
+        if (isComplete) {
+            slot.isReported = false;
+        } else if (copy.isTooLarge()) {
+            slot.nextLeaseNanos = nowNanos + FULL_NANOS;
+            reportTooLarge(slot, table);
+        } else if (copy.isOpenFor(table)) {
             log.warn("no memory for the copy of a reference table table={}", table.id());
             slot.nextLoadNanos = nowNanos + FULL_NANOS;
+        }
+    }
+
+    private void reportTooLarge(Slot slot, ReferenceTable table) {
+        if (!slot.isReported) {
+            slot.isReported = true;
+            log.warn("a reference table is too large to copy table={}", table.id());
+            Events.warning(
+                    env,
+                    "reference",
+                    "reference table \"%s\" exceeds %d MiB and is not copied: delete rows, or reset the option"
+                            .formatted(table.name(), ReferenceTable.BYTES_MAX >> 20));
         }
     }
 

@@ -5,37 +5,31 @@ import io.quorate.common.memory.MemoryPool;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.internal.ReferenceTable;
-import java.util.concurrent.atomic.AtomicLong;
 
-/// Holds one node's writers of a reference table to [ReferenceTable#BYTES_MAX]. Measuring reads the whole table, so small writes
-/// share a measurement.
+/// Counts the rows of a table against [ReferenceTable#BYTES_MAX].
 public final class SizeLimit {
-    /// Other nodes write too, so a table can exceed its limit by this much for each node.
-    private static final long UNMEASURED_BYTES_MAX = 256 << 10;
+    private long bytes;
 
-    /// What may be written before the next measurement.
-    private final AtomicLong allowanceBytes = new AtomicLong();
-
-    /// Counts written rows. False if the table has to be measured.
-    public boolean allows(long bytes) {
-        return bytes == 0 || allowanceBytes.addAndGet(-bytes) >= 0;
-    }
+    SizeLimit() {}
 
     /// Throws 54000 if the rows exceed the limit.
-    public void measure(ReferenceTable table, RowCursor rows) {
-        long roomBytes = ReferenceTable.BYTES_MAX;
+    public static void check(ReferenceTable table, RowCursor rows) {
+        SizeLimit size = new SizeLimit();
         for (KeyValue row = rows.next(); row != null; row = rows.next()) {
             Cancellation.step();
-            roomBytes -= row.key().length() + row.value().length();
-            if (roomBytes < 0) {
+            if (!size.add(row)) {
                 throw MemoryPool.exceeded(
                                 "table \"" + table.name() + "\"",
                                 "reference table size",
                                 ReferenceTable.BYTES_MAX)
-                        .withHint(
-                                "Delete rows, or make it an ordinary table with ALTER TABLE ... RESET (reference).");
+                        .withHint("Delete rows first, or leave it an ordinary table.");
             }
         }
-        allowanceBytes.set(Math.min(roomBytes, UNMEASURED_BYTES_MAX));
+    }
+
+    /// Returns whether the rows so far are within the limit.
+    boolean add(KeyValue row) {
+        bytes += row.key().length() + row.value().length();
+        return bytes <= ReferenceTable.BYTES_MAX;
     }
 }

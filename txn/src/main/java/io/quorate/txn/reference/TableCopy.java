@@ -30,6 +30,8 @@ final class TableCopy {
     /// The table has not changed since this timestamp.
     private volatile Timestamp since = Timestamp.MAX;
 
+    private volatile boolean isTooLarge;
+
     private long heldBytes; // guarded by this
     private boolean isFreed; // guarded by this
 
@@ -72,7 +74,12 @@ final class TableCopy {
         return indexes.get(range);
     }
 
-    /// Loads the indexes that it lacks. False if one does not fit into memory, or the lease is revoked meanwhile.
+    /// Whether a load has found the table above its size limit. That cannot change under this lease.
+    boolean isTooLarge() {
+        return isTooLarge;
+    }
+
+    /// Loads the indexes that it lacks. False if the table is too large, an index does not fit into memory, or the lease is revoked meanwhile.
     ///
     /// @param reader of a snapshot that the lease covers
     boolean load(SnapshotReader reader) {
@@ -88,11 +95,16 @@ final class TableCopy {
 
     private boolean load(KeyRange range, SnapshotReader reader) {
         List<IndexCopy.Block> blocks = new ArrayList<>();
+        SizeLimit size = new SizeLimit();
         long bytes = 0;
         try {
             for (KeyRange rest = range; rest != null; ) {
                 Cancellation.check();
                 SnapshotReader.Page page = reader.page(rest, false, BLOCK_ROWS);
+                if (range.equals(table.rows()) && !page.rows().stream().allMatch(size::add)) {
+                    isTooLarge = true;
+                    return false;
+                }
                 if (!page.rows().isEmpty()) {
                     IndexCopy.Block block = new IndexCopy.Block(page.rows());
                     if (!isOpenFor(table)

@@ -44,16 +44,14 @@ public final class ReferenceCatalog implements ReferenceTables.Source {
         return definitionOf(schemas.catalogAt(snapshot).table(id));
     }
 
-    /// Tells a schema change's transaction of the tables that gain or lose the option, or whose rows move to other keys. A restored
-    /// table is left out, so that its size cannot fail the restore.
-    static void declareChanges(
-            Catalog before, Catalog after, SchemaLoads loads, InternalTransaction transaction) {
+    /// Tells a schema change's transaction of the existing tables that gain or lose the option, or whose rows move to other keys.
+    static void declareChanges(Catalog before, Catalog after, InternalTransaction transaction) {
         for (Change<Long, TableDescriptor> change : after.tablesChangedSince(before)) {
             ReferenceTable old = definitionOf(change.before());
             ReferenceTable now = definitionOf(change.after());
             if (!Objects.equals(old == null ? null : old.rows(), now == null ? null : now.rows())
-                    && (change.before() != null || loads.hasCreated(change.key()))) {
-                transaction.redefineReferenceTable(change.key(), now);
+                    && change.before() != null) {
+                transaction.redefineReferenceTable(change.key(), old == null ? now : null);
             }
         }
     }

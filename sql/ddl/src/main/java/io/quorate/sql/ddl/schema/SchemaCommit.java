@@ -78,8 +78,7 @@ public final class SchemaCommit {
             }
             publisher.awaitEveryoneAt(overlay.base().version());
             storageChanges.beforeCommit(overlay.base(), overlay.working(), transaction, reader);
-            ReferenceCatalog.declareChanges(
-                    overlay.base(), overlay.working(), changes.loads(), transaction);
+            ReferenceCatalog.declareChanges(overlay.base(), overlay.working(), transaction);
             result =
                     overlay.writeTo(
                             transaction,

@@ -32,10 +32,6 @@ public final class SchemaLoads {
         created.add(table);
     }
 
-    boolean hasCreated(long table) {
-        return created.contains(table);
-    }
-
     void noteEmptied(long storage) {
         emptied.add(storage);
     }

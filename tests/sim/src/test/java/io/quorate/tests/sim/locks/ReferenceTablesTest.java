@@ -227,17 +227,79 @@ class ReferenceTablesTest {
         expect("12", "UPDATE base SET v = 12; REFRESH MATERIALIZED VIEW CONCURRENTLY item");
     }
 
+    /// A dump creates the table with its option, and then loads it by one statement or by many.
     @Test
-    void theSizeIsLimited() {
-        String rows = "SELECT i, repeat('x', 1 << 20) v FROM generate_series(%d, %d) i";
-        writer.run("CREATE TABLE wide WITH (reference) AS " + rows.formatted(1, 31));
-        String more = "INSERT INTO wide " + rows.formatted(32, 32);
-        assertThat(writer.ask(more)).isEqualTo("ERROR 54000");
-        writer.run("BEGIN; DELETE FROM wide WHERE i = 1; " + more + "; COMMIT");
-        writer.run("BEGIN; ALTER TABLE wide RESET (reference); " + more + "; COMMIT");
-        assertThat(writer.ask("ALTER TABLE wide SET (reference)")).isEqualTo("ERROR 54000");
-        assertThat(writer.ask("CREATE TABLE twin WITH (reference) AS TABLE wide"))
-                .isEqualTo("ERROR 54000");
+    void aTableAboveTheLimitIsWrittenButNotCopied() {
+        String insert =
+                "INSERT INTO item SELECT i, i, repeat('x', 1 << 20) FROM generate_series(%d, %d) i";
+        writer.run(
+                "DROP TABLE line, item; CREATE TABLE item (id int PRIMARY KEY, v int, wide text) WITH (reference)");
+        writer.run(insert.formatted(1, 32));
+        writer.run(insert.formatted(33, 33));
+        assertThat(reader.ask(READ + "; SELECT pg_sleep(3); " + READ)).isEqualTo("1");
+        assertThat(database.metric(reading, MEMORY)).isZero();
+        assertThat(
+                        reader.ask(
+                                "SELECT severity FROM quorate_internal.events WHERE kind = 'reference' AND node = "
+                                        + reading.value()))
+                .isEqualTo("warning");
+
+        writer.run("ALTER TABLE item RESET (reference)");
+        assertThat(writer.ask("ALTER TABLE item SET (reference)")).isEqualTo("ERROR 54000");
+        writer.run(
+                "BEGIN; DELETE FROM item WHERE id > 31; ALTER TABLE item SET (reference); COMMIT");
+        database.world.runFor(Duration.ofSeconds(30));
+        awaitCopies();
+    }
+
+    /// The end of a node's lease counts as a child's commit on every key, as a commit does that a node no longer keeps.
+    @Test
+    void readCommittedWritersSurviveCommitsThatAreNoLongerKnown() {
+        writer.run(
+                "ALTER TABLE item ADD code int UNIQUE; INSERT INTO item SELECT i, 0, i FROM generate_series(3, 9) i"
+                        + "; CREATE TABLE heap (k int) WITH (reference)");
+        List<Session> sessions = new ArrayList<>();
+        for (String statements :
+                List.of(
+                        "DELETE FROM item WHERE id = 1 AND $slow",
+                        "BEGIN; DELETE FROM item WHERE id = 2 AND $slow",
+                        "BEGIN; UPDATE item SET id = 30 WHERE code = 3 AND $slow",
+                        "BEGIN; UPDATE item SET code = NULL WHERE id = 4 AND $slow",
+                        "BEGIN; INSERT INTO item SELECT 5 WHERE $slow ON CONFLICT (id) DO UPDATE SET code = 50",
+                        "BEGIN; MERGE INTO item USING (SELECT 6 k WHERE $slow) s ON id = k WHEN MATCHED THEN DELETE",
+                        "BEGIN; DECLARE c CURSOR FOR SELECT FROM item WHERE id = 7 FOR UPDATE; SELECT $slow; FETCH c; DELETE FROM item WHERE CURRENT OF c",
+                        "BEGIN; DELETE FROM item WHERE id = 8; INSERT INTO item VALUES (8, 0, 80); SELECT $slow",
+                        "BEGIN; DELETE FROM item WHERE id = (SELECT id FROM item WHERE id = 9 AND $slow FOR UPDATE SKIP LOCKED)",
+                        "BEGIN; INSERT INTO heap VALUES (1); DELETE FROM heap; SELECT $slow")) {
+            sessions.add(database.connect(writing));
+            sessions.getLast()
+                    .send(
+                            statements.replace("$slow", "(SELECT pg_sleep(1)) IS NOT NULL")
+                                    + "; COMMIT");
+        }
+        database.world.runFor(SETTLING);
+        database.machine(reading).kill();
+
+        assertThat(sessions).extracting(Session::answer).containsOnly("");
+        assertThat(third.ask("SELECT id, code FROM item ORDER BY 1"))
+                .isEqualTo("4|NULL, 5|50, 8|80, 30|3");
+    }
+
+    @Test
+    void aWaitingLoadDelaysNoWriter() {
+        writer.run("BEGIN; DELETE FROM item WHERE id = 1");
+        reader.run(READ + "; SELECT pg_sleep(0.5)");
+        third.run("DELETE FROM item WHERE id = 2");
+        expect("", "COMMIT");
+    }
+
+    @Test
+    void aResetWaitsForTheLocksThatNodesHaveGranted() {
+        reader.run("BEGIN; INSERT INTO line VALUES (1, 1)");
+        writer.send("ALTER TABLE item RESET (reference); DELETE FROM item WHERE id = 1");
+        assertThat(writer.endsWithin(SETTLING)).isFalse();
+        reader.run("COMMIT");
+        assertThat(writer.answer()).isEqualTo("ERROR 23503");
     }
 
     @Test
