@@ -1,12 +1,13 @@
 """The steps of spread.sh. A CLUSTER is one argument, with PID:SQL_PORT:HTTP_PORT of each node in the order of their ids.
 
-    prepare NEW_NODES CLUSTER    loads, scatters and warms up
+    prepare CLUSTER              loads, scatters and warms up
     measure PART CLUSTER...      prints a line of JSON for each workload, which runs on all the clusters at once
-    oracle NEW_NODES CLUSTER     prints a line of JSON for each number of clients
+    oracle CLUSTER               prints a line of JSON for each number of clients
     report                       turns those lines into Markdown
 """
 
 import json
+import math
 import os
 import re
 import signal
@@ -23,7 +24,7 @@ from urllib.request import urlopen
 
 from quota import Jvm, limited
 
-QUOTA = float(os.environ.get("QUOTA", "0.25"))
+QUOTA = float(os.environ.get("QUOTA", "0.2"))
 CLIENTS_PER_NODE = int(os.environ.get("CLIENTS_PER_NODE", "8"))
 WAREHOUSES_PER_NODE = int(os.environ.get("WAREHOUSES_PER_NODE", "4"))
 SHRINK = int(os.environ.get("TPCC_SHRINK", "20"))
@@ -35,6 +36,7 @@ SHORT_RUN_SECONDS = max(1, SECONDS_PER_RUN // 4)
 ORACLE_CLIENTS_PER_NODE = (1, 32)
 POLL_SECONDS = 2
 STEADY_POLLS = 3
+WARM_JIT_SHARE = 0.03
 
 # A run beyond one of these limits is marked in the report.
 JIT_SHARE_MAX = 0.1
@@ -91,7 +93,7 @@ def fault_of(layout: list[list[str]], nodes: int) -> str | None:
     """Why the slices are not yet spread evenly."""
     warehouses = WAREHOUSES_PER_NODE * nodes
     if len(layout) != warehouses or len({each[0] for each in layout}) != warehouses:
-        return f"the regions of some slices are on different nodes: {layout}"
+        return "the regions of some slices are on different nodes"
     leaders = Counter(leader for _, leader, _ in layout)
     if any(leaders[str(node)] != WAREHOUSES_PER_NODE for node in range(1, nodes + 1)):
         return f"the nodes lead {dict(leaders)} slices"
@@ -101,18 +103,17 @@ def fault_of(layout: list[list[str]], nodes: int) -> str | None:
     return None
 
 
-def settle(cluster: Cluster) -> list[list[str]]:
-    """Waits until the slices are spread evenly, and nothing moves any more."""
+def settle(cluster: Cluster) -> None:
+    """Waits until the slices are spread evenly and nothing moves any more, or the time is up."""
     deadline = time.monotonic() + SETTLE_SECONDS
     previous, steady = None, 0
     while True:
         layout = layout_of(cluster)
         fault = fault_of(layout, len(cluster))
-        steady = steady + 1 if fault is None and layout == previous else 0
-        if steady == STEADY_POLLS:
-            return layout
-        if time.monotonic() > deadline:
-            sys.exit(f"spread.py: {fault or 'regions keep moving'}")
+        steady = steady + 1 if layout == previous else 0
+        if (fault is None and steady >= STEADY_POLLS) or time.monotonic() > deadline:
+            print(f"layout: {fault or 'even'}:", *map(":".join, layout), file=sys.stderr)
+            return
         previous = layout
         time.sleep(POLL_SECONDS)
 
@@ -159,9 +160,11 @@ def running(commands: list[list[str]]) -> Iterator[list[subprocess.Popen]]:
 
 
 def rate_of(client: subprocess.Popen, pattern: str) -> float:
+    """Not a number if the client failed, as it does when cold nodes end no transaction in time."""
     output = client.stdout.read()
     if client.wait() != 0:
-        sys.exit(f"{output}spread.py: a client failed: {' '.join(client.args)}")
+        print(f"{output}spread.py: a client failed: {' '.join(client.args)}", file=sys.stderr)
+        return math.nan
     return float(re.search(pattern, output, re.MULTILINE)[1])
 
 
@@ -208,22 +211,23 @@ def point_reads(clusters: list[Cluster], seconds: int) -> tuple[float, Use]:
 WORKLOADS = {name: {"tpcc": tpcc, "point_reads": point_reads}[name] for name in os.environ["WORKLOADS"].split()}
 
 
-def warm_up(runs: list[Callable[[], tuple[float, Use]]], new_nodes: int) -> None:
+def warm_up(runs: list[Callable[[], tuple[float, Use]]], seconds: int) -> None:
     """Repeats the runs in turn, without quotas, until the JIT is idle in all of them or the time is up."""
-    deadline = time.monotonic() + WARM_UP_SECONDS * new_nodes
+    deadline = time.monotonic() + seconds
     while True:
         results = [run() for run in runs]
         print("warming up:", "; ".join(f"{rate:.0f}/s, JIT {use.jit_cores:.2f} cores" for rate, use in results), file=sys.stderr)
-        if time.monotonic() > deadline or all(use.jit_cores <= JIT_SHARE_MAX * sum(use.cores) for _, use in results):
+        if time.monotonic() > deadline or all(rate > 0 and use.jit_cores <= WARM_JIT_SHARE * sum(use.cores) for rate, use in results):
             return
 
 
-def prepare(new_nodes: int, cluster: Cluster) -> None:
+def prepare(cluster: Cluster) -> None:
     load = tpcc_command("load", cluster[:1], "--warehouses", WAREHOUSES_PER_NODE * len(cluster), "--shrink", SHRINK)
     subprocess.run(load, stdout=sys.stderr, check=True)
     scatter(cluster)
+    runs = [partial(run, [cluster], SHORT_RUN_SECONDS * (2 if run is tpcc else 1)) for run in WORKLOADS.values()]
+    warm_up(runs, WARM_UP_SECONDS * len(cluster))
     settle(cluster)
-    warm_up([partial(run, [cluster], SECONDS_PER_RUN if run is tpcc else SHORT_RUN_SECONDS) for run in WORKLOADS.values()], new_nodes)
 
 
 def record(**result: object) -> None:
@@ -232,32 +236,45 @@ def record(**result: object) -> None:
         print(json.dumps(result), file=stream)
 
 
+def require_rates(rates: list[float]) -> None:
+    if any(map(math.isnan, rates)):
+        sys.exit("spread.py: a client failed in a measured run")
+
+
 def measure(part: str, clusters: list[Cluster]) -> None:
+    rates = []
     for workload, run in WORKLOADS.items():
-        layouts = [settle(cluster) for cluster in clusters]
+        layouts = [layout_of(cluster) for cluster in clusters]
+        faults = [fault for layout in layouts if (fault := fault_of(layout, len(clusters[0])))]
         with limited([node.jvm for cluster in clusters for node in cluster], QUOTA):
             rate, use = run(clusters, SECONDS_PER_RUN)
-        record(part=part, workload=workload, rate=rate, moved=[layout_of(cluster) for cluster in clusters] != layouts, **use._asdict())
+        moved = [layout_of(cluster) for cluster in clusters] != layouts
+        record(part=part, workload=workload, rate=rate, moved=moved, faults=faults, **use._asdict())
+        rates.append(rate)
     if "tpcc" in WORKLOADS:
         for cluster in clusters:
             subprocess.run(tpcc_command("check", cluster[:1]), stdout=sys.stderr, check=True)
+    require_rates(rates)
 
 
-def oracle(new_nodes: int, cluster: Cluster) -> None:
+def oracle(cluster: Cluster) -> None:
     """Clients on the other nodes draw timestamps, so that the oracle's node does nothing else."""
 
     def draw(clients: int) -> tuple[float, Use]:
         idle = watch(cluster, POLL_SECONDS).timestamps
         host = cluster[idle.index(max(idle))]
         gateways = [node for node in cluster if node is not host]
-        return pgbench("select txid_current();\n", gateways, clients, [host, *gateways], 2 * SHORT_RUN_SECONDS)
+        return pgbench("select txid_current();\n", gateways, clients, [host, *gateways], SHORT_RUN_SECONDS)
 
     # READ COMMITTED may take a timestamp that was fetched ahead.
     os.environ["PGOPTIONS"] = r"-c default_transaction_isolation=repeatable\ read"
-    warm_up([partial(draw, CLIENTS_PER_NODE)], new_nodes)
+    warm_up([partial(draw, CLIENTS_PER_NODE)], WARM_UP_SECONDS)
+    rates = []
     for clients in ORACLE_CLIENTS_PER_NODE:
         rate, use = draw(clients)
-        record(part="oracle", clients=clients, rate=rate, moved=any(use.timestamps[1:]), **use._asdict())
+        record(part="oracle", clients=clients, rate=rate, moved=any(use.timestamps[1:]), faults=[], **use._asdict())
+        rates.append(rate)
+    require_rates(rates)
 
 
 def doubts_of(result: dict) -> str:
@@ -267,6 +284,8 @@ def doubts_of(result: dict) -> str:
         "quota unused": has_quota and min(result["cores"]) < QUOTA_USE_MIN * QUOTA,
         "machine saturated": has_quota and result["idle_cores"] < IDLE_CORES_MIN,
         "placement changed": result["moved"],
+        f"uneven layout ({'; '.join(result['faults'])})": result["faults"],
+        "client failed": math.isnan(result["rate"]),
     }
     return ", ".join(doubt for doubt, applies in doubts.items() if applies)
 
@@ -287,7 +306,7 @@ def report() -> None:
             "Workload": each["workload"],
             "Part": each["part"],
             "Transactions/s": f"{each['rate']:.0f}",
-            "× three": f"{each['rate'] / three[each['workload']]:.2f}" if three else "",
+            "× three": f"{each['rate'] / three[each['workload']]:.2f}" if each["workload"] in three else "",
             "CPU ms each": f"{1000 * sum(each['cores']) / each['rate']:.2f}",
             "Timestamps each": f"{sum(each['timestamps']) / each['rate']:.1f}",
             f"% of {QUOTA} cores, by node": ", ".join(f"{100 * cores / QUOTA:.0f}" for cores in each["cores"]),
@@ -319,12 +338,12 @@ if __name__ == "__main__":
     for ending in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(ending, signal.default_int_handler)  # so that the nodes are resumed
     match sys.argv[1:]:
-        case ["prepare", count, text]:
-            prepare(int(count), cluster_of(text))
+        case ["prepare", text]:
+            prepare(cluster_of(text))
         case ["measure", name, *texts]:
             measure(name, [cluster_of(text) for text in texts])
-        case ["oracle", count, text]:
-            oracle(int(count), cluster_of(text))
+        case ["oracle", text]:
+            oracle(cluster_of(text))
         case ["report"]:
             report()
         case _:

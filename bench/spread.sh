@@ -2,18 +2,18 @@
 # Whether adding nodes adds throughput: the TPC-C-like workload and point reads on warm processes, each with the same CPU quota,
 # and the same number of clients and warehouses. docs/internals/benchmarks.md describes the method.
 #
-#   six        one cluster of six nodes
-#   three      one of three; after `six`, what remains when three are decommissioned
+#   six        one cluster that has grown from three nodes to six
+#   three      one of three
 #   control    two independent clusters of three at once, which is the most that six nodes can reach on this machine
 #   oracle     the timestamps a second that one oracle serves, and their CPU time
 #
-# Prints Markdown, with progress on stderr, and fails if a layout is not reached or the data is inconsistent.
+# Prints Markdown, with progress on stderr, and marks doubtful runs. If a step fails, the other parts still run, and the script fails at its end.
 #
-#   bench/spread.sh    about 20 minutes on two cores
+#   bench/spread.sh    about 25 minutes on two cores
 #
-#   PARTS="six three control oracle"    WORKLOADS="tpcc point_reads"    QUOTA=0.25 (cores for each node)
+#   PARTS="six three control oracle"    WORKLOADS="tpcc point_reads"    QUOTA=0.2 (cores for each node)
 #   CLIENTS_PER_NODE=8    WAREHOUSES_PER_NODE=4    TPCC_SHRINK=20    SECONDS_PER_RUN=30
-#   WARM_UP_SECONDS=60 (at most, for each new node)    SETTLE_SECONDS=180 (at most, for each layout)
+#   WARM_UP_SECONDS=60 (at most, for each node)    SETTLE_SECONDS=180 (at most, for each cluster)
 #
 # Needs Linux, psql, pgbench, python3, and Maven for the first build.
 set -euo pipefail
@@ -37,7 +37,14 @@ node_options=(--storage-memory 512MB --region-size 8GB)
 
 wants() { [[ " $PARTS " == *" $1 "* ]]; }
 
-step() { QUORATE=$quorate python3 -B bench/spread.py "$@" >>"$work/results.jsonl"; }
+status=0
+step() {
+  echo "spread.sh: after $SECONDS s: $*" >&2
+  QUORATE=$quorate python3 -B bench/spread.py "$@" >>"$work/results.jsonl" && return
+  status=1
+  tail -n 20 "$q_folder"/q*.log >&2
+  return 1
+}
 
 start_cluster() { # folder; sets `nodes`
   local n
@@ -53,6 +60,7 @@ join_node() { # id
   port=$(free_ports 3)
   "$quorate" node --data "$q_folder/q$1" --listen "127.0.0.1:$((port + 2))" --join "127.0.0.1:$((q_port + 3))" \
     --pg-port "$port" --http-port "$((port + 1))" "${node_options[@]}" >"$q_folder/q$1.log" 2>&1 &
+  disown
   started+=($!)
   nodes+=("$!:$port:$((port + 1))")
   until ask "$port" quorate "select 1" >/dev/null 2>&1; do
@@ -61,38 +69,25 @@ join_node() { # id
   done
 }
 
-remove_last_node() {
-  "$quorate" decommission "${#nodes[@]}" --url "postgresql://quorate@127.0.0.1:$q_port/quorate" >&2
-  kill "${started[-1]}" 2>/dev/null || true # It may have ended by itself.
-  wait "${started[-1]}" || true
-  unset 'started[-1]' 'nodes[-1]'
-}
-
-start_cluster first
-new_nodes=3
-
 if wants six; then
+  start_cluster six
   for n in 4 5 6; do join_node "$n"; done
-  step prepare 6 "${nodes[*]}"
-  step measure six "${nodes[*]}"
-  new_nodes=0
+  if step prepare "${nodes[*]}"; then step measure six "${nodes[*]}" || true; fi
+  stop_quorate
 fi
 
-if wants three || wants control; then
-  while ((${#nodes[@]} > 3)); do remove_last_node; done
-  step prepare "$new_nodes" "${nodes[*]}"
-  new_nodes=0
-fi
-
-if wants three; then step measure three "${nodes[*]}"; fi
-
-if wants oracle; then step oracle "$new_nodes" "${nodes[*]}"; fi
-
-if wants control; then
-  first=${nodes[*]}
-  start_cluster second
-  step prepare 3 "${nodes[*]}"
-  step measure control "$first" "${nodes[*]}"
+if wants three || wants control || wants oracle; then
+  start_cluster three
+  three=${nodes[*]}
+  is_prepared=false
+  if { wants three || wants control; } && step prepare "$three"; then is_prepared=true; fi
+  if wants three && $is_prepared; then step measure three "$three" || true; fi
+  if wants oracle; then step oracle "$three" || true; fi
+  if wants control && $is_prepared; then
+    start_cluster control
+    if step prepare "${nodes[*]}"; then step measure control "$three" "${nodes[*]}" || true; fi
+  fi
 fi
 
 python3 -B bench/spread.py report <"$work/results.jsonl"
+exit "$status"
