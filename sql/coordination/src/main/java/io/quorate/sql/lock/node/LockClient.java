@@ -64,7 +64,8 @@ public final class LockClient {
         this.env = env;
         this.space = space;
         this.host = host;
-        this.leaseWatch = new Periodic(env, "lock-lease-watch");
+        // On an idle node a virtual thread would wake a timer, a carrier and the watchdog.
+        this.leaseWatch = new Periodic(env, "lock-lease-watch", Periodic.Option.PLATFORM_THREAD);
         this.claims = new NodeClaims(space, env.clock());
         this.requests = env.metrics().counter("quorate_sql_lock_requests_total");
     }
