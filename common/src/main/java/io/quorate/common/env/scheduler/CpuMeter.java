@@ -2,6 +2,7 @@ package io.quorate.common.env.scheduler;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.PlatformManagedObject;
 import java.lang.management.ThreadMXBean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// The CPU time of a loop, summed over the platform threads that run it one after another.
 public final class CpuMeter {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+    private static final PlatformManagedObject SYSTEM =
+            ManagementFactory.getOperatingSystemMXBean();
 
     private final AtomicLong endedNanos = new AtomicLong();
     private final AtomicLong reportedNanos = new AtomicLong();
@@ -49,8 +52,6 @@ public final class CpuMeter {
 
     /// The CPU time of the whole process; constant where that is unknown.
     static long ofProcess() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-                ? system.getProcessCpuTime()
-                : 0;
+        return SYSTEM instanceof OperatingSystemMXBean system ? system.getProcessCpuTime() : 0;
     }
 }

@@ -20,6 +20,9 @@ final class Watchdog {
     /// Work that ends within this time is housekeeping, which costs less than sampling the machine's load for it.
     private static final long BURST_NANOS = 50_000_000;
 
+    /// After a sleep of this length, more work is unlikely to follow the work that ends it.
+    private static final long QUIET_NANOS = 10_000_000;
+
     private final Carriers carriers;
     private final Parallelism parallelism;
     private final Map<Thread, Alarm> alarms = new ConcurrentHashMap<>();
@@ -153,6 +156,15 @@ final class Watchdog {
             wokenNanos = System.nanoTime();
         }
         isIdle = false;
+        if (wokenNanos - now >= QUIET_NANOS) {
+            awaitBurst();
+        }
+    }
+
+    /// Gives the work that follows a quiet time one long tick. If it has ended by then, the next tick goes back to sleep.
+    private void awaitBurst() {
+        LockSupport.parkNanos(Math.min(ringAlarms(wokenNanos), SATURATED_TICK_NANOS));
+        sawWork = false;
     }
 
     /// Returns the time until the next alarm. One that is due rings until its thread has run, which may set it again.

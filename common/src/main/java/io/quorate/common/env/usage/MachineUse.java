@@ -3,6 +3,7 @@ package io.quorate.common.env.usage;
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.PlatformManagedObject;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,13 +19,14 @@ public final class MachineUse {
     private static final int READ_MILLIS_FIELD = 3;
 
     private static final long PROCESSOR_SET = processorSet();
+    private static final PlatformManagedObject SYSTEM =
+            ManagementFactory.getOperatingSystemMXBean();
 
     private MachineUse() {}
 
     /// @param directory any on the node's disk
     public static ResourceUse read(Path directory) {
-        if (!(ManagementFactory.getOperatingSystemMXBean()
-                instanceof OperatingSystemMXBean system)) {
+        if (!(SYSTEM instanceof OperatingSystemMXBean system)) {
             return ResourceUse.UNKNOWN;
         }
         // Negative or NaN if unknown.
