@@ -38,16 +38,16 @@ final class IdleBudgetTest {
             assertSoftly(softly -> {
                 softly.assertThat(rate(after.steps() - before.steps()))
                         .as("steps")
-                        .isBetween(1.0, 185.0);
+                        .isBetween(1.0, 168.0);
                 softly.assertThat(rate(after.calls() - before.calls()))
                         .as("calls")
                         .isBetween(1.0, 7.0);
                 softly.assertThat(rate(after.messages() - before.messages()))
                         .as("messages")
-                        .isBetween(1.0, 25.5);
+                        .isBetween(1.0, 24.2);
                 softly.assertThat(rate(after.syncs() - before.syncs()))
                         .as("syncs")
-                        .isBetween(1.0, 4.8);
+                        .isBetween(1.0, 4.1);
             });
         }
     }
