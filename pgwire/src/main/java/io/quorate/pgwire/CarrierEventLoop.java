@@ -8,9 +8,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
-import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoRegistration;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioIoHandle;
 import io.netty.util.concurrent.AbstractScheduledEventExecutor;
 import io.netty.util.concurrent.DefaultPromise;
 import io.netty.util.concurrent.Future;
@@ -35,7 +34,7 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
     private static final long IDLE_NANOS = 1_000_000_000L;
 
     private final Shard shard;
-    private final IoHandler handler;
+    private final SocketSelector selector = new SocketSelector();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Promise<Boolean> terminated =
             new DefaultPromise<>(ImmediateEventExecutor.INSTANCE) {
@@ -51,7 +50,6 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
 
     CarrierEventLoop(Shard shard) {
         this.shard = shard;
-        handler = NioIoHandler.newFactory().newHandler(this);
     }
 
     boolean isDedicated() {
@@ -70,7 +68,7 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
                 destroy();
                 return false;
             }
-            handler.run(new Wait(mayBlock));
+            selector.select(() -> waitNanos(mayBlock));
             for (Runnable due = pollScheduledTask(); due != null; due = pollScheduledTask()) {
                 tasks.add(due);
             }
@@ -79,6 +77,14 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
         } finally {
             owner = null;
         }
+    }
+
+    private long waitNanos(BooleanSupplier mayBlock) {
+        if (!mayBlock.getAsBoolean() || hasTasks()) {
+            return 0;
+        }
+        long next = nextScheduledTaskNano();
+        return next < 0 ? IDLE_NANOS : next;
     }
 
     private void runTasks() {
@@ -92,12 +98,12 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
     }
 
     private void destroy() {
-        handler.prepareToDestroy();
+        selector.closeChannels();
         runAllTasks();
         cancelScheduledTasks();
         isClosed = true;
         runAllTasks();
-        handler.destroy();
+        selector.close();
         terminated.trySuccess(true);
     }
 
@@ -109,7 +115,7 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
 
     @Override
     public void wakeUp() {
-        handler.wakeup();
+        selector.wakeUp();
     }
 
     @Override
@@ -179,7 +185,7 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
         Runnable task =
                 () -> {
                     try {
-                        registered.trySuccess(handler.register(handle));
+                        registered.trySuccess(selector.register((NioIoHandle) handle));
                     } catch (Exception failure) {
                         registered.tryFailure(failure);
                     }
@@ -194,12 +200,12 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
 
     @Override
     public boolean isCompatible(Class<? extends IoHandle> type) {
-        return handler.isCompatible(type);
+        return NioIoHandle.class.isAssignableFrom(type);
     }
 
     @Override
     public boolean isIoType(Class<? extends IoHandler> type) {
-        return type.equals(handler.getClass());
+        return false;
     }
 
     @Override
@@ -239,35 +245,5 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
     @Override
     public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
         return terminated.await(timeout, unit);
-    }
-
-    /// How long one poll may block.
-    private final class Wait implements IoHandlerContext {
-        private final BooleanSupplier mayBlock;
-
-        Wait(BooleanSupplier mayBlock) {
-            this.mayBlock = mayBlock;
-        }
-
-        /// The delay decides. Netty clears its wake-up flag only on this path, and pays two system calls per poll while
-        /// it is set.
-        @Override
-        public boolean canBlock() {
-            return true;
-        }
-
-        @Override
-        public long delayNanos(long nowNanos) {
-            if (!mayBlock.getAsBoolean() || hasTasks()) {
-                return 0;
-            }
-            long next = nextScheduledTaskNano();
-            return next < 0 ? IDLE_NANOS : next;
-        }
-
-        @Override
-        public long deadlineNanos() {
-            return ticker().nanoTime() + delayNanos(System.nanoTime());
-        }
     }
 }
