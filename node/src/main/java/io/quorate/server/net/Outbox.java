@@ -115,18 +115,19 @@ final class Outbox {
     }
 
     /// Writes the oldest frames, as many as fit into one small buffer. What the socket does not take stays first in the queue.
-    private void writeNow(PlainChannel plain) {
+    /// Returns whether it wrote all the frames that it found.
+    private boolean writeNow(PlainChannel plain) {
         ByteBuffer buffer =
                 direct == null ? ByteBuffer.allocateDirect(DIRECT_BYTES) : direct.clear();
         direct = buffer;
-        for (Encoded frame = frames.peekFirst();
-                frame != null && frame.length() <= buffer.remaining();
-                frame = frames.peekFirst()) {
+        Encoded frame = frames.peekFirst();
+        while (frame != null && frame.length() <= buffer.remaining()) {
             frames.removeFirst();
             buffer.put(frame.head().asByteBuffer()).put(frame.body().asByteBuffer());
+            frame = frames.peekFirst();
         }
         if (!buffer.flip().hasRemaining()) {
-            return;
+            return frame == null;
         }
         try {
             plain.writeNow(buffer);
@@ -138,7 +139,9 @@ final class Outbox {
             byte[] rest = new byte[buffer.remaining()];
             buffer.get(rest);
             frames.addFirst(new Encoded(ByteSlice.EMPTY, ByteSlice.wrap(rest)));
+            return false;
         }
+        return frame == null;
     }
 
     /// A connection that has closed meanwhile may have no handlers left, and Netty would log the failure as unhandled.
@@ -163,10 +166,9 @@ final class Outbox {
     }
 
     private void flush() {
-        if (channel instanceof PlainChannel plain && plain.isDrained()) {
-            writeNow(plain);
-        }
-        if (!frames.isEmpty()) {
+        boolean isWritten =
+                channel instanceof PlainChannel plain && plain.isDrained() && writeNow(plain);
+        if (!isWritten) {
             writeThroughNetty();
         }
         release();
