@@ -87,10 +87,8 @@ final class Dialer implements AutoCloseable {
                             @Override
                             protected void initChannel(SocketChannel channel) {
                                 channel.pipeline()
-                                        .addLast(
-                                                new Heartbeat(Frame.ping(), heartbeat),
-                                                TcpNetwork.framing(),
-                                                handler);
+                                        .addLast(new Heartbeat(Frame.ping(), heartbeat), handler);
+
                                 tls.dial(channel, handshakes);
                             }
                         })

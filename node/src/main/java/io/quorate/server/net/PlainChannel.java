@@ -12,10 +12,13 @@ import java.util.List;
 
 /// A connection without TLS, to which a thread may write without waking the event loop.
 final class PlainChannel extends NioSocketChannel {
-    PlainChannel() {}
+    PlainChannel() {
+        config().setRecvByteBufAllocator(new ReceiveBuffer());
+    }
 
     private PlainChannel(Channel listener, SocketChannel socket) {
         super(listener, socket);
+        config().setRecvByteBufAllocator(new ReceiveBuffer());
     }
 
     /// Whether the socket has taken all that was written through Netty. For any thread.

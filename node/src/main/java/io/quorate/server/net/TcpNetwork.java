@@ -8,7 +8,6 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
@@ -152,7 +151,6 @@ public final class TcpNetwork implements Network, AutoCloseable {
                                             channel.pipeline()
                                                     .addLast(
                                                             new Heartbeat(pong, heartbeat),
-                                                            framing(),
                                                             new Incoming());
                                             tls.accept(
                                                     channel,
@@ -330,10 +328,6 @@ public final class TcpNetwork implements Network, AutoCloseable {
             log.error("unreadable reply service={}", service.name(), failure);
             return new CallResult.NoAnswer<>("unreadable reply: " + failure.getMessage());
         }
-    }
-
-    static LengthFieldBasedFrameDecoder framing() {
-        return new LengthFieldBasedFrameDecoder(Frame.BYTES_MAX, 0, 4, 0, 4);
     }
 
     private static <T> ByteSlice encode(Codec<T> codec, T value) {
