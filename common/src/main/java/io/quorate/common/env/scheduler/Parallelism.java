@@ -14,6 +14,8 @@ final class Parallelism {
     private static final double WIDEN_IDLE_PROCESSORS = 0.15;
     private static final double NARROW_IDLE_PROCESSORS = 0.05;
 
+    private static final double SATURATED_IDLE_PROCESSORS = 0.5;
+
     /// A machine that is busy only because of the last carrier is idle without it, so narrowing is tried seldom.
     private static final int SATURATED_SAMPLES = 20;
 
@@ -54,9 +56,10 @@ final class Parallelism {
         return width;
     }
 
-    /// Whether no other processor is to be had: there is only one, or none has been idle for seconds.
+    /// Whether no other processor is to be had: there is only one, none has been idle for seconds, or less than half of one was
+    /// idle in the last sample. For the watchdog.
     boolean isSaturated() {
-        return processors == 1 || width < processors;
+        return processors == 1 || width < processors || idleProcessors < SATURATED_IDLE_PROCESSORS;
     }
 
     /// Of the machine in the last sample; all, if that is unknown. For the watchdog.

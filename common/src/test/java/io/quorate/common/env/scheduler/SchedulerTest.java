@@ -276,6 +276,19 @@ class SchedulerTest {
     }
 
     @Test
+    void aMachineWithShortIdleGapsIsSaturated() {
+        long sample = 100_000_000;
+        AtomicLong idle = new AtomicLong();
+        Parallelism parallelism = new Parallelism(2, idle::get, 0);
+        idle.addAndGet(sample / 5);
+        parallelism.adjust(sample);
+        assertThat(parallelism.isSaturated()).isTrue();
+        idle.addAndGet(sample);
+        parallelism.adjust(2 * sample);
+        assertThat(parallelism.isSaturated()).isFalse();
+    }
+
+    @Test
     void parallelismNarrowsSlowlyOnASaturatedMachineAndWidensAtOnce() {
         long sample = 100_000_000;
         AtomicLong idle = new AtomicLong();
