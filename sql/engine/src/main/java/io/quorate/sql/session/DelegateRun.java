@@ -206,7 +206,7 @@ final class DelegateRun {
         if (schema.version() != request.schemaVersion()) {
             return Ending.FAILED;
         }
-        sequences.continueFrom(request.sequences(), schema);
+        sequences.inherit(request.sequences(), schema);
         long untilNanos = arrivedNanos + request.limitMillis() * NANOS_PER_MILLI / 2;
         for (Call call : request.calls()) {
             if (!results.isEmpty()
@@ -224,7 +224,7 @@ final class DelegateRun {
                         new SequenceState(
                                 sequenceState.current(),
                                 sequenceState.lastOid(),
-                                sequences.state(schema).drawn());
+                                sequences.changes(schema).drawn());
                 if (Restart.of(error) != Restart.NEEDS_GATEWAY
                         && error.code() != ErrorCode.QUERY_CANCELED) {
                     return Ending.FAILED;
@@ -234,7 +234,7 @@ final class DelegateRun {
             }
             used.addAll(sequences.endJournal());
             usage.addAll(tally.take());
-            sequenceState = sequences.state(schema);
+            sequenceState = sequences.changes(schema);
             hiddenRows = transactions.active().hiddenRows();
             if (leaf != null) {
                 leaf.checkpoint();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param results of the statements that succeeded, which are the first ones
 /// @param delta of the leaf; null if there was none
-/// @param sequences after those statements, with the values that the next one drew
+/// @param sequences what those statements have changed, with the values that the next one drew
 /// @param used the sequence values that those statements used
 /// @param hiddenRows the next number for a row without a primary key; 0 if they numbered none
 /// @param timestamp of a leaf, the last that its node drew, which only release 0.4.0 reads; of a whole transaction, a spare one;

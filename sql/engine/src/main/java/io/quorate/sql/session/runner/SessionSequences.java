@@ -17,6 +17,7 @@ import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,10 @@ public final class SessionSequences {
     private final Sequences sequences;
     private final SessionScope session;
     private final SequenceCache cache;
-    private final Map<Long, Long> currentValues = new TreeMap<>();
+    private final SortedMap<Long, Long> currentValues = new TreeMap<>();
+
+    /// In a delegate, the gateway's values of `currval`. Those in `currentValues` override them.
+    private Map<Long, Long> inheritedValues = Map.of();
 
     /// The sequence of `lastval`; 0 for none.
     private long lastOid;
@@ -54,29 +58,50 @@ public final class SessionSequences {
     /// Forgets the values of `currval` and `lastval`.
     public void discard() {
         currentValues.clear();
+        inheritedValues = Map.of();
         cache.clear();
         lastOid = 0;
     }
 
     // Forwarding.
 
+    /// What a gateway sends. A statement that misses a value of `currval` fails at the delegate, and so comes back.
     public SequenceState state(Schema schema) {
-        List<Values> drawn = cache.values(schema);
-        if (currentValues.isEmpty() && drawn.isEmpty()) {
-            return SequenceState.NONE;
-        }
-        Map<Long, Long> current = new TreeMap<>(currentValues);
-        if (current.size() > FORWARDED_MAX) {
-            current.keySet().removeIf(oid -> oid != lastOid);
-        }
-        return new SequenceState(current, lastOid, drawn);
+        return stateWith(
+                currentValues.size() > FORWARDED_MAX
+                        ? currentValues.subMap(lastOid, lastOid + 1)
+                        : currentValues,
+                schema);
     }
 
-    /// Takes over the state of the other end.
+    /// What a delegate returns. It has every value of `currval` that was set since [#inherit], and no other.
+    public SequenceState changes(Schema schema) {
+        return stateWith(currentValues, schema);
+    }
+
+    private SequenceState stateWith(SortedMap<Long, Long> current, Schema schema) {
+        List<Values> drawn = cache.values(schema);
+        return current.isEmpty() && drawn.isEmpty()
+                ? SequenceState.NONE
+                : new SequenceState(new TreeMap<>(current), lastOid, drawn);
+    }
+
+    /// Begins a delegate's run with its gateway's state.
+    public void inherit(SequenceState state, Schema schema) {
+        inheritedValues = state.current();
+        lastOid = state.lastOid();
+        replaceDrawn(state.drawn(), schema);
+    }
+
+    /// Takes over the state that a delegate has returned.
     public void continueFrom(SequenceState state, Schema schema) {
         noteCurrent(state);
+        replaceDrawn(state.drawn(), schema);
+    }
+
+    private void replaceDrawn(List<Values> drawn, Schema schema) {
         cache.clear();
-        cache.putBack(state.drawn(), schema);
+        cache.putBack(drawn, schema);
         if (!mayDraw) {
             cache.markReady();
         }
@@ -212,7 +237,7 @@ public final class SessionSequences {
     long current(Schema schema, long oid) {
         SequenceDescriptor sequence = find(schema, oid);
         requireEither(Right.USAGE, Right.SELECT, sequence);
-        Long value = currentValues.get(oid);
+        Long value = (currentValues.containsKey(oid) ? currentValues : inheritedValues).get(oid);
         if (value == null) {
             throw new QuorateException(
                     ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
