@@ -5,6 +5,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.buffer.LockLog;
 import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.leaf.Delta;
@@ -14,7 +15,6 @@ import io.quorate.txn.read.ReadSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction that starts from a [Seed] and ends in a [Delta].
@@ -105,10 +105,14 @@ final class LeafTransaction implements LeafTransactions.Leaf {
         for (int i = checkpoint.locks().held(); i < table.mark(); i++) {
             strays.add(table.entryAt(i).key());
         }
-        List<LockLog.Entry> held =
-                IntStream.range(seeded.locks().held(), checkpoint.locks().held())
-                        .mapToObj(table::entryAt)
-                        .toList();
+        List<LockLog.Entry> held = new ArrayList<>();
+        for (int i = seeded.locks().held(); i < checkpoint.locks().held(); i++) {
+            held.add(table.entryAt(i));
+        }
+        List<Write> writes = new ArrayList<>();
+        for (int i = seeded.writes(); i < checkpoint.writes(); i++) {
+            writes.add(parts.buffer().writeAt(i));
+        }
         ReadSet reads = parts.readSet();
         return new Delta(
                         parts.lifetime().startedAt(),
@@ -116,9 +120,7 @@ final class LeafTransaction implements LeafTransactions.Leaf {
                         held,
                         parts.locks().notedBefore(checkpoint.locks()),
                         strays,
-                        IntStream.range(seeded.writes(), checkpoint.writes())
-                                .mapToObj(parts.buffer()::writeAt)
-                                .toList(),
+                        writes,
                         reads == null ? List.of() : reads.without(_ -> false),
                         lookups == null ? List.of() : lookups.without(_ -> false))
                 .encode(duplicates);

@@ -271,10 +271,7 @@ final class CommitDriver {
         rounds++;
         List<PrewriteResult> results = null;
         try {
-            results =
-                    isPaged()
-                            ? prewritePages()
-                            : calls.callAll("prewrite", open.stream().map(Batch::new).toList());
+            results = isPaged() ? prewritePages() : prewriteByNode();
         } finally {
             if (machine.protocol() == CommitProtocol.ASYNC) {
                 // After an exception, a call may have run whose result nobody has noted.
@@ -317,6 +314,14 @@ final class CommitDriver {
     private boolean hasPrimary(List<Mutation> batch) {
         return batch.getFirst().key().compareTo(plan.primary()) <= 0
                 && batch.getLast().key().compareTo(plan.primary()) >= 0;
+    }
+
+    private List<PrewriteResult> prewriteByNode() {
+        List<Batch> batches = new ArrayList<>(open.size());
+        for (List<Mutation> mutations : open) {
+            batches.add(new Batch(mutations));
+        }
+        return calls.callAll("prewrite", batches);
     }
 
     private List<PrewriteResult> prewritePages() {

@@ -9,6 +9,7 @@ import io.quorate.region.api.Mutation;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.call.BatchLimit;
 import io.quorate.txn.lock.TransactionAge;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -69,9 +70,20 @@ public record CommitPlan(
         if (!reads.isEmpty()) {
             return CommitProtocol.VALIDATED;
         }
-        return keys.size() <= ASYNC_KEYS_MAX
-                        && keys.stream().mapToLong(ByteSlice::length).sum() <= ASYNC_KEY_BYTES_MAX
-                ? CommitProtocol.ASYNC
-                : CommitProtocol.TWO_PHASE;
+        if (keys.size() > ASYNC_KEYS_MAX) {
+            return CommitProtocol.TWO_PHASE;
+        }
+        long keyBytes = 0;
+        for (ByteSlice key : keys) {
+            keyBytes += key.length();
+        }
+        return keyBytes <= ASYNC_KEY_BYTES_MAX ? CommitProtocol.ASYNC : CommitProtocol.TWO_PHASE;
+    }
+
+    /// All keys but the primary, in order.
+    List<ByteSlice> secondaries() {
+        List<ByteSlice> others = new ArrayList<>(keys);
+        others.remove(primary);
+        return List.copyOf(others);
     }
 }

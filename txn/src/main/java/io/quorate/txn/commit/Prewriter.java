@@ -23,6 +23,7 @@ import io.quorate.txn.lock.LockHolders;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.LockWait;
 import io.quorate.txn.lock.Resolution;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -129,19 +130,18 @@ final class Prewriter {
     /// One try, which is the same for whatever region it is sent to.
     Function<RegionHeader, RegionCall> request(
             List<Mutation> mutations, boolean onePhase, CommitProtocol protocol, long waitMillis) {
-        boolean listsSecondaries =
-                protocol == CommitProtocol.ASYNC
-                        && mutations.stream().anyMatch(each -> each.key().equals(plan.primary()));
-        List<ByteSlice> secondaries =
-                listsSecondaries
-                        ? plan.keys().stream().filter(key -> !key.equals(plan.primary())).toList()
-                        : List.of();
-        boolean drawsTimestamp =
-                (onePhase || protocol == CommitProtocol.ASYNC)
-                        && mutations.stream()
-                                .anyMatch(each -> each.key().equals(plan.drawingKey()));
+        boolean hasPrimary = false;
+        boolean hasDrawingKey = false;
+        List<Mutation> withFloors = new ArrayList<>(mutations.size());
+        for (Mutation mutation : mutations) {
+            hasPrimary |= mutation.key().equals(plan.primary());
+            hasDrawingKey |= mutation.key().equals(plan.drawingKey());
+            withFloors.add(withFloor(mutation));
+        }
+        boolean isAsync = protocol == CommitProtocol.ASYNC;
+        List<ByteSlice> secondaries = isAsync && hasPrimary ? plan.secondaries() : List.of();
+        boolean drawsTimestamp = (onePhase || isAsync) && hasDrawingKey;
         Timestamp maxCommit = plan.limit().latest();
-        List<Mutation> withFloors = mutations.stream().map(this::withFloor).toList();
         return header ->
                 RegionCall.prewrite(
                         new RegionRequest.Prewrite(

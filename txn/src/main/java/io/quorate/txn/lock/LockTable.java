@@ -8,6 +8,7 @@ import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.buffer.LockLog;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ public final class LockTable {
     private @Nullable LockLog confirmed;
 
     /// Keys that may have a stronger lock than `held` says: a request went unanswered, or a release is due.
-    private final SortedSet<ByteSlice> perhaps = new TreeSet<>();
+    private final NavigableSet<ByteSlice> perhaps = new TreeSet<>();
 
     private Timestamp latestForUpdate = Timestamp.ZERO;
     private @Nullable ByteSlice primary;
@@ -71,7 +72,8 @@ public final class LockTable {
     }
 
     public boolean mayHaveIn(KeyRange range) {
-        return held.hasKeysIn(range) || perhaps.stream().anyMatch(range::contains);
+        ByteSlice first = perhaps.ceiling(range.start());
+        return held.hasKeysIn(range) || (first != null && range.contains(first));
     }
 
     public int mark() {
