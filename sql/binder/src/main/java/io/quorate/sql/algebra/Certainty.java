@@ -17,8 +17,7 @@ public final class Certainty {
         return switch (expr) {
             case Constant constant -> constant.value() == null;
             case Expr.Cast cast -> isNull(cast.operand());
-            case Expr.Call call ->
-                    call.callee().strict() && call.children().stream().anyMatch(Certainty::isNull);
+            case Expr.Call call -> call.callee().strict() && isAnyNull(call.children());
             case Expr.InList list -> isNull(list.operand());
             case Expr.CaseOf branches ->
                     isNull(branches.children().getFirst())
@@ -26,6 +25,15 @@ public final class Certainty {
                             && branches.equalities().stream().allMatch(Callee::strict);
             default -> false;
         };
+    }
+
+    private static boolean isAnyNull(List<Expr> operands) {
+        for (Expr operand : operands) {
+            if (isNull(operand)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Whether something is computed, and from constants alone. PostgreSQL does so even where nothing needs

@@ -10,6 +10,7 @@ import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
@@ -85,12 +86,9 @@ final class Delegate implements AutoCloseable {
         }
         forget(name);
         parts.memory().endStatements();
-        handle =
-                parts.statements()
-                        .prepare(
-                                call.sql(),
-                                call.parameterTypes().stream().mapToInt(oid -> oid).toArray(),
-                                true);
+        int[] types = new int[call.parameterTypes().size()];
+        Arrays.setAll(types, call.parameterTypes()::get);
+        handle = parts.statements().prepare(call.sql(), types, true);
         if (handle == null) {
             throw Restart.NEEDS_GATEWAY.error();
         }

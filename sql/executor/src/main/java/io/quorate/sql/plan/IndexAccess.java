@@ -52,7 +52,7 @@ public record IndexAccess(
         public boolean fixesAllColumns() {
             return !columns.isEmpty()
                     && columns.size() == index.columnIds().size()
-                    && columns.getLast().stream().anyMatch(each -> each.comparison().isDiscrete());
+                    && isDiscrete(columns.getLast());
         }
 
         /// In how many buckets each of its ranges must be read.
@@ -139,7 +139,16 @@ public record IndexAccess(
             return false;
         }
         List<List<Constraint>> columns = spans.getFirst().columns();
-        return columns.size() != 1
-                || columns.getFirst().stream().anyMatch(each -> each.comparison().isDiscrete());
+        return columns.size() != 1 || isDiscrete(columns.getFirst());
+    }
+
+    /// Whether the constraints of a column allow only single values.
+    private static boolean isDiscrete(List<Constraint> column) {
+        for (Constraint constraint : column) {
+            if (constraint.comparison().isDiscrete()) {
+                return true;
+            }
+        }
+        return false;
     }
 }

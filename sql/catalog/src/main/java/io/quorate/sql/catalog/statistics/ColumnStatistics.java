@@ -28,6 +28,6 @@ public record ColumnStatistics(
 
     /// The share of rows whose value is among [#common()].
     public double commonShare() {
-        return common.stream().mapToDouble(Common::share).sum();
+        return common.isEmpty() ? 0 : common.stream().mapToDouble(Common::share).sum();
     }
 }

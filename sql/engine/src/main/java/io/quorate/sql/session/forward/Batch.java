@@ -144,8 +144,14 @@ final class Batch {
         if (ofLeaf == null) {
             return true;
         }
+        List<NestedTables.Lock> ofSequences = new ArrayList<>();
+        for (NestedTables.Lock lock : ofLeaf) {
+            if (isSequence(lock.table())) {
+                ofSequences.add(lock);
+            }
+        }
         int held = transactions.locks().mark();
-        return tryLock(ofLeaf.stream().filter(lock -> isSequence(lock.table())).toList())
+        return tryLock(ofSequences)
                 && (transactions.locks().mark() == held || transactions.guard().isNewest(schema));
     }
 

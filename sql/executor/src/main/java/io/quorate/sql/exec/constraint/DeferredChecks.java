@@ -160,7 +160,7 @@ public final class DeferredChecks {
     }
 
     public boolean hasTriggers() {
-        return pending.stream().anyMatch(Firing.class::isInstance);
+        return !pending.isEmpty() && pending.stream().anyMatch(Firing.class::isInstance);
     }
 
     /// Whether the transaction has queued a trigger behind a foreign key check. As in PostgreSQL, an update of the check's row
