@@ -2,12 +2,19 @@ package io.quorate.sql.session;
 
 import io.quorate.common.error.Restart;
 import io.quorate.sql.access.Principal;
+import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SystemView.OpenCursor;
+import io.quorate.sql.catalog.SystemView.PreparedStatement;
+import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.part.DatabaseLocale;
+import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.statistics.ClusterActivity;
+import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.plan.explain.CallerMeter;
@@ -40,11 +47,14 @@ import io.quorate.sql.session.state.SessionPositions;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.type.ObjectNames;
+import io.quorate.sql.type.SessionFormat;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /// What it takes to plan and run statements, in a client's session and in a [Delegate] alike.
@@ -218,28 +228,39 @@ final class SessionParts implements AutoCloseable {
 
     private static Function<Schema, SystemContext> systemViews(
             Services services, SessionScope session, NamedStatements named, Cursors cursors) {
+        // Every statement gets a context, so its callbacks are made once.
+        Supplier<List<Setting>> settings = session.settings()::listed;
+        Supplier<List<PreparedStatement>> prepared = named::listed;
+        Supplier<List<OpenCursor>> openCursors = cursors::listed;
+        Supplier<List<SessionActivity>> sessions = services.sessions()::all;
+        Supplier<ClusterActivity> activity =
+                () -> ClusterActivity.gather(services.env(), services.sessions(), services.locks());
+        Function<SequenceDescriptor, SequencePosition> positions =
+                sequence ->
+                        services.sequences()
+                                .position(session.transactions().guard().newestOf(sequence));
+        LongFunction<UsageTotals> usage = session.usage()::read;
+        Supplier<List<String>> searchPath = session::searchPath;
+        Supplier<SessionFormat> format = session::format;
+        Consumer<String> warnings = message -> session.warn("01000", message);
         return schema -> {
             Principal reader = session.principal();
             return new SystemContext(
                     schema,
                     reader.oid(),
                     reader.schema(),
-                    session.settings()::listed,
-                    named::listed,
-                    cursors::listed,
-                    services.sessions()::all,
-                    () ->
-                            ClusterActivity.gather(
-                                    services.env(), services.sessions(), services.locks()),
-                    sequence ->
-                            services.sequences()
-                                    .position(session.transactions().guard().newestOf(sequence)),
-                    session.usage()::read,
+                    settings,
+                    prepared,
+                    openCursors,
+                    sessions,
+                    activity,
+                    positions,
+                    usage,
                     session.transactions().clock().transactionMicros(),
-                    session::searchPath,
-                    session::format,
-                    session.settings().require("application_name"),
-                    message -> session.warn("01000", message));
+                    searchPath,
+                    format,
+                    session.settings().forStatements().applicationName(),
+                    warnings);
         };
     }
 

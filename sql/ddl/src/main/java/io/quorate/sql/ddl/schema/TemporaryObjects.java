@@ -39,6 +39,9 @@ public final class TemporaryObjects {
     private volatile State current = NOTHING;
     private @Nullable Picture picture;
 
+    /// The last result of [#sharedIn], for which each statement asks many times.
+    private @Nullable Schema lastShared;
+
     /// Only grows during a transaction, whose savepoints may keep every version of a descriptor.
     private final Reservation memory;
 
@@ -133,7 +136,7 @@ public final class TemporaryObjects {
     public Schema over(Catalog shared) {
         SchemaObjects objects = current.objects();
         if (objects == SchemaObjects.NONE) {
-            return shared.schema(database);
+            return sharedIn(shared);
         }
         Picture last = picture;
         if (last == null || last.shared() != shared || last.objects() != objects) {
@@ -145,6 +148,16 @@ public final class TemporaryObjects {
             picture = last;
         }
         return last.whole();
+    }
+
+    /// The session's database in a catalog, without its temporary objects.
+    public Schema sharedIn(Catalog catalog) {
+        Schema last = lastShared;
+        if (last == null || last.catalog() != catalog || last.databaseOid() != database) {
+            last = catalog.schema(database);
+            lastShared = last;
+        }
+        return last;
     }
 
     TemporaryQueries queries() {

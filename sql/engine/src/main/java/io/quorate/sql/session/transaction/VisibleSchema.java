@@ -48,7 +48,7 @@ public final class VisibleSchema {
         SchemaTransaction changes = active.changes();
         return changes != null && changes.isOpen()
                 ? (substitute != null ? schema() : changes.known())
-                : schemas.catalog().schema(temporary.database());
+                : temporary.sharedIn(schemas.catalog());
     }
 
     /// Runs work for which [#schema] is another catalog's.
