@@ -513,10 +513,10 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// Releases the transaction's locks taken since the mark.
     public void rollbackTo(int mark) {
         if (mark < ofTransaction.size()) {
-            List<Hold> later = ofTransaction.subList(mark, ofTransaction.size());
-            List<Hold> ended = List.copyOf(later);
-            later.clear();
-            ended.forEach(hold -> hold.isInTransaction = false);
+            List<Hold> ended = takeFrom(ofTransaction, mark);
+            for (Hold hold : ended) {
+                hold.isInTransaction = false;
+            }
             releaseUnused(ended);
         }
     }
@@ -581,7 +581,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// Removes and returns the elements from an index on.
     private static List<Hold> takeFrom(List<Hold> list, int index) {
         List<Hold> later = list.subList(Math.min(index, list.size()), list.size());
-        List<Hold> taken = List.copyOf(later);
+        List<Hold> taken = new ArrayList<>(later);
         later.clear();
         return taken;
     }
@@ -637,8 +637,12 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
             undecided = null;
         }
         for (LockSpace space : LockSpace.values()) {
-            List<LocalClaim> inSpace = new ArrayList<>(claims);
-            inSpace.removeIf(claim -> claim.tag().space() != space);
+            List<LocalClaim> inSpace = new ArrayList<>();
+            for (LocalClaim claim : claims) {
+                if (claim.tag().space() == space) {
+                    inSpace.add(claim);
+                }
+            }
             if (inSpace.isEmpty()) {
                 continue;
             }

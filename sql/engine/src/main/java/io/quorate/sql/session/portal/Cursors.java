@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ public final class Cursors implements PortalOwner, TransactionListener {
     private final SessionMemory memory;
     private final Workspaces workspaces;
     private final RowMoves moves;
-    private final Map<String, Entry> open = new TreeMap<>();
+    private final NavigableMap<String, Entry> open = new TreeMap<>();
 
     private enum Lifetime {
         TRANSACTION,
@@ -323,11 +324,12 @@ public final class Cursors implements PortalOwner, TransactionListener {
     }
 
     private void closeIf(Predicate<Entry> condition) {
-        if (!open.isEmpty()) {
-            for (Entry entry : List.copyOf(open.values())) {
-                if (condition.test(entry)) {
-                    entry.portal().close();
-                }
+        // A portal that closes removes itself, which an iterator would not survive.
+        for (Map.Entry<String, Entry> each = open.firstEntry();
+                each != null;
+                each = open.higherEntry(each.getKey())) {
+            if (condition.test(each.getValue())) {
+                each.getValue().portal().close();
             }
         }
     }
