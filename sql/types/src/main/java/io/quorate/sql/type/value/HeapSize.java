@@ -76,13 +76,28 @@ public final class HeapSize {
     /// One byte per character, or two where one of them is not Latin. A long text is sampled.
     private static long ofText(String text) {
         int length = text.length();
-        int stride = 1 + length / SAMPLED_CHARACTERS;
-        for (int i = 0; i < length; i += stride) {
+        boolean isLatin = length < SAMPLED_CHARACTERS ? isLatin(text) : isSampleLatin(text);
+        return aligned(ARRAY + (isLatin ? length : 2L * length));
+    }
+
+    /// With a constant stride, the JIT removes this loop as long as it has seen only Latin strings.
+    private static boolean isLatin(String text) {
+        for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) > 0xff) {
-                return aligned(ARRAY + 2L * length);
+                return false;
             }
         }
-        return aligned(ARRAY + (long) length);
+        return true;
+    }
+
+    private static boolean isSampleLatin(String text) {
+        int stride = 1 + text.length() / SAMPLED_CHARACTERS;
+        for (int i = 0; i < text.length(); i += stride) {
+            if (text.charAt(i) > 0xff) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static long of(SqlArray array) {
