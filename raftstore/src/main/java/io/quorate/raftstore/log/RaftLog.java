@@ -400,7 +400,10 @@ public final class RaftLog implements Closeable {
         }
         LogBatch.IndexItem index = dueIndex(batch.isEmpty());
         int length = encoder.encode(batch, index == null ? recent.toItem() : index);
-        int start = active.append(encoder.seal(lastLsn + 1, durableLsn, active.salt()));
+        int padding = active.paddingAfter(length);
+        int start =
+                active.append(
+                        encoder.seal(lastLsn + 1, durableLsn, active.salt(), padding), length);
         lastLsn++;
         markIsLast = batch.isEmpty();
         writtenBytes.add(length);

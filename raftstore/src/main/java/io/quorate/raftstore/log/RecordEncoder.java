@@ -88,15 +88,16 @@ final class RecordEncoder {
         }
     }
 
-    /// Completes the record with its number and its segment's salt; returns it ready to be written.
-    ByteBuffer seal(long lsn, long durableLsn, long salt) {
+    /// Completes the record with its number and its segment's salt; returns it ready to be written, followed by so many zeros.
+    ByteBuffer seal(long lsn, long durableLsn, long salt, int paddingBytes) {
         int payloadEnd = buffer.position();
         LogFormat.encode(
                 new RecordHeader(payloadEnd - LogFormat.RECORD_HEADER_BYTES, lsn, durableLsn, salt),
                 buffer,
                 0);
         buffer.putInt(LogFormat.checksum(buffer, 0, payloadEnd));
-        return buffer.flip();
+        reserve(paddingBytes);
+        return buffer.put(new byte[paddingBytes]).flip();
     }
 
     private void putEntries(EntriesItem item) {

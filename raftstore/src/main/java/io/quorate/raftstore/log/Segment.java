@@ -19,6 +19,8 @@ final class Segment implements Closeable {
     /// is written into it.
     static final int ZEROS_BYTES = 16 << 10;
 
+    private static final int PAGE_BYTES = 4 << 10;
+
     private final SegmentHeader header;
     private final DiskFile file;
 
@@ -70,10 +72,20 @@ final class Segment implements Closeable {
                         && (fillTo((int) needed + extentBytes) || needed <= filled));
     }
 
+    /// How many zeros should follow the next record. The first write into a page covers all of it, or the kernel would read the
+    /// page from the disk unless it is cached.
+    int paddingAfter(int recordBytes) {
+        long recordEnd = (long) end + recordBytes;
+        long pageEnd = Math.ceilDiv(recordEnd, PAGE_BYTES) * PAGE_BYTES;
+        return pageEnd - PAGE_BYTES < end ? 0 : (int) (Math.min(pageEnd, filled) - recordEnd);
+    }
+
     /// Writes a record at the end, for which there is room, without syncing; returns where it begins.
-    int append(ByteBuffer record) throws IOException {
+    ///
+    /// @param record with its [padding][#paddingAfter], which the next records overwrite
+    int append(ByteBuffer record, int recordBytes) throws IOException {
         int start = end;
-        int recordEnd = Math.addExact(start, record.remaining());
+        int recordEnd = Math.addExact(start, recordBytes);
         Check.that(recordEnd <= filled, "room is reserved before it is written to");
         file.write(record, start);
         end = LogFormat.align(recordEnd);
