@@ -8,6 +8,8 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.sim.LinkQuality;
 import io.quorate.sim.SimWorld;
 import java.time.Duration;
@@ -99,6 +101,45 @@ class ReplicationCostTest {
 
         assertThat(IntStream.range(0, 50).mapToObj(i -> nanos.get(2 * i)))
                 .allMatch(each -> each < 3 * MILLI);
+    }
+
+    @Test
+    void aLeadersOwnSyncDoesNotWakeItsLoopBeforeAFollowerAnswers() {
+        start(3, 1);
+        slowDown(new NodeId(2), 1);
+        slowDown(new NodeId(3), 3);
+        commit(20);
+        long before = world.steps();
+
+        commit(COMMITS);
+
+        // With that wake-up a commit takes 14 steps.
+        assertThat((world.steps() - before) / (double) COMMITS).isLessThan(13.6);
+    }
+
+    @Test
+    void aCommitIsNotAnnouncedBesideAHeartbeat() {
+        start(3, 1);
+        List<List<Message>> withHeartbeat = new ArrayList<>();
+        world.network()
+                .loseMessages(sent -> {
+                    if (sent instanceof RaftBatch batch) {
+                        List<Message> messages = batch.groups().getFirst().messages();
+                        if (messages.stream().anyMatch(Message.Heartbeat.class::isInstance)) {
+                            withHeartbeat.add(messages);
+                        }
+                    }
+                    return false;
+                });
+
+        for (int i = 0; i < 10; i++) {
+            commit(1);
+            world.runFor(Duration.ofMillis(100));
+        }
+
+        assertThat(withHeartbeat.stream().flatMap(List::stream))
+                .isNotEmpty()
+                .noneMatch(Message.Append.class::isInstance);
     }
 
     private static List<NodeId> ids(int... values) {

@@ -117,7 +117,7 @@ public final class RaftLoop {
         mailbox.postWithin(tickNanos, event);
     }
 
-    /// For the log writer. A follower's loop is woken by the next append anyway.
+    /// For the log writer. A follower's loop is woken by the next append anyway, and a leader's by the next acknowledgement.
     void written(WriteTask task) {
         leave(new LoopEvent.Written(task));
         if (task.isAwaited()) {

@@ -111,7 +111,7 @@ public final class Replica implements Comparable<Replica> {
     /// The last entry that the applier was given, or that the state held from the beginning.
     private long givenIndex;
 
-    /// Committed entries wait to be durable here. Set before the loop next looks into its mailbox.
+    /// Entries wait only for the local log before they are committed or applied. Set before the loop next looks into its mailbox.
     private volatile boolean awaitsWrites;
 
     /// What a replica uses of its store.
@@ -546,7 +546,7 @@ public final class Replica implements Comparable<Replica> {
             handOn(raft.ready(), task);
         }
         log.dropFetched();
-        awaitsWrites = !hasHandedOnCommitted();
+        awaitsWrites = !hasHandedOnCommitted() || raft.awaitsOwnWrite();
         if (offered != null) {
             // The core did not accept it.
             loop.drop(offered);

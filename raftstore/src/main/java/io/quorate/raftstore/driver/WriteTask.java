@@ -48,6 +48,16 @@ public final class WriteTask {
         static Release ofDestruction(Replica replica) {
             return new Release(replica, null, null, List.of(), null, null, true);
         }
+
+        /// Whether all gated messages are a leader's acknowledgements to itself. Those commit nothing before the followers' arrive.
+        private boolean hasOnlyOwnAcks() {
+            for (Message message : gated) {
+                if (!(message instanceof Message.AppendReply) || message.to() != message.from()) {
+                    return false;
+                }
+            }
+            return true;
+        }
     }
 
     public WriteTask(RaftLoop loop) {
@@ -95,10 +105,10 @@ public final class WriteTask {
         return releases;
     }
 
-    /// Whether the loop has more to do than to note that a follower's entries are durable. For any thread.
+    /// Whether the loop has more to do than to note that entries are durable. For any thread.
     boolean isAwaited() {
         for (Release release : releases) {
-            if (!release.gated().isEmpty()
+            if (!release.hasOnlyOwnAcks()
                     || release.begun() != null
                     || release.ended() != null
                     || release.destroyed()

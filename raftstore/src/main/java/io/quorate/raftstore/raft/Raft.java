@@ -297,6 +297,12 @@ public final class Raft {
         return replica.log.commit();
     }
 
+    /// Whether this leader could commit more if its own log were durable.
+    public boolean awaitsOwnWrite() {
+        return replica.isLeader()
+                && replica.tracker.committedIndexWith(id(), lastIndex()) > commitIndex();
+    }
+
     /// Whether no more committed entries are handed out until some are reported as applied.
     public boolean isApplyPaused() {
         return replica.log.isApplyPaused();
@@ -369,12 +375,13 @@ public final class Raft {
             }
             replica.giveUpHandOver();
         }
-        if (replica.isLeader() && !config.announceCommits()) {
-            replication.tellCommits();
-        }
         if (replica.isLeader() && replica.heartbeatElapsed >= config.heartbeatTicks()) {
             replica.heartbeatElapsed = 0;
             replication.heartbeat();
+        }
+        // After the heartbeats, which carry the commit index too.
+        if (replica.isLeader() && !config.announceCommits()) {
+            replication.tellCommits();
         }
     }
 

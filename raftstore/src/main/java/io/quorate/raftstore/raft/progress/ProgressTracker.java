@@ -68,6 +68,11 @@ public final class ProgressTracker {
         return members.quorum().committedIndex(this::matchOf);
     }
 
+    /// What [#committedIndex] would be if one member had acknowledged `index`.
+    public long committedIndexWith(long member, long index) {
+        return members.quorum().committedIndex(peer -> peer == member ? index : matchOf(peer));
+    }
+
     /// Whether a quorum was heard of lately.
     public boolean quorumActive() {
         return members.quorum().isMetBy(this::heardOf);
