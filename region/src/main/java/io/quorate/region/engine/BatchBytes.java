@@ -3,6 +3,8 @@ package io.quorate.region.engine;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.region.api.EngineBatch;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /// A batch as the bytes that RocksDB itself makes of one: eight bytes of sequence number (filled in
@@ -14,11 +16,17 @@ final class BatchBytes {
     private static final int DELETION = 0x4;
     private static final int VALUE = 0x5;
 
+    private static final Comparator<EngineBatch.Write> KEY_ORDER =
+            (one, other) ->
+                    one.family() == other.family()
+                            ? one.key().compareTo(other.key())
+                            : one.family().compareTo(other.family());
+
     private BatchBytes() {}
 
     /// @param familyIds RocksDB's numbers of the families, by ordinal
     static byte[] of(EngineBatch batch, int[] familyIds) {
-        List<EngineBatch.Write> writes = batch.writes();
+        List<EngineBatch.Write> writes = lastWritesInKeyOrder(batch);
         int bytes = HEADER_BYTES;
         for (EngineBatch.Write write : writes) {
             ByteSlice value = write.value();
@@ -39,5 +47,21 @@ final class BatchBytes {
             }
         }
         return out.intoSlice().asReadOnlyArray();
+    }
+
+    /// Sorts the writes, because a memtable needs no search for a key that directly follows the previous one. A batch is atomic, so
+    /// only its last write to each key is kept.
+    private static List<EngineBatch.Write> lastWritesInKeyOrder(EngineBatch batch) {
+        List<EngineBatch.Write> sorted = new ArrayList<>(batch.writes());
+        // The sort is stable.
+        sorted.sort(KEY_ORDER);
+        List<EngineBatch.Write> last = new ArrayList<>(sorted.size());
+        for (EngineBatch.Write write : sorted) {
+            if (!last.isEmpty() && KEY_ORDER.compare(last.getLast(), write) == 0) {
+                last.removeLast();
+            }
+            last.add(write);
+        }
+        return last;
     }
 }
