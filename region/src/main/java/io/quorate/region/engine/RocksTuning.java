@@ -40,6 +40,10 @@ record RocksTuning(int processors, int openFilesMax) {
     private static final String FIRST_BYTE_PARTITIONER =
             "{id=SstPartitionerFixedPrefixFactory;length=1}";
 
+    /// A key of STATE begins with its kind and its region. The memtable remembers the last insertion for each such prefix, and the
+    /// next applied index or list of changes lies beside it.
+    private static final String STATE_INSERT_HINTS = "rocksdb.CappedPrefix.9";
+
     /// With fewer processors, ZSTD would take its CPU time from transactions.
     private static final int ZSTD_PROCESSORS_MIN = 8;
 
@@ -112,6 +116,10 @@ record RocksTuning(int processors, int openFilesMax) {
         withoutSetter.setProperty("bottommost_file_compaction_delay", String.valueOf(rewriteDelay));
         if (family == Family.WRITE) {
             withoutSetter.setProperty("sst_partitioner_factory", FIRST_BYTE_PARTITIONER);
+        }
+        if (family == Family.STATE) {
+            withoutSetter.setProperty(
+                    "memtable_insert_with_hint_prefix_extractor", STATE_INSERT_HINTS);
         }
         if (hasRows && processors >= ZSTD_PROCESSORS_MIN) {
             withoutSetter.setProperty("bottommost_compression", "kZSTD");
