@@ -88,6 +88,7 @@ public final class Cluster {
     private final Map<NodeId, MemoryStorage> storages = new TreeMap<>();
     private final Map<NodeId, Node> nodes = new TreeMap<>();
     private final Map<NodeId, RegionStore> stores = new TreeMap<>();
+    private final Map<NodeId, StorageEngine> engines = new TreeMap<>();
     private boolean collects = true;
     private int tickMillis = 50;
     private int segmentBytes = 64 << 10;
@@ -258,6 +259,10 @@ public final class Cluster {
     /// Of the node's present life.
     public RegionStore regionsOf(NodeId node) {
         return Check.present(stores.get(node), "a node that is used has opened");
+    }
+
+    StorageEngine engineOf(NodeId node) {
+        return Check.present(engines.get(node), "a node that is used has opened");
     }
 
     /// Has each node's placement ask that function for its policy.
@@ -477,11 +482,12 @@ public final class Cluster {
                         .withFaults(switches.log());
         RaftStore raft = new RaftStore(env, config);
         TsoNode tso = new TsoNode(env, raft, firstVoters, directory);
+        engines.put(id, layout.engines().apply(env, new MemoryEngine(storage)));
         RegionStore regions =
                 new RegionStore(
                         env,
                         raft,
-                        layout.engines().apply(env, new MemoryEngine(storage)),
+                        engineOf(id),
                         tso.oracle(),
                         regionOptions,
                         switches.regions(),

@@ -29,6 +29,7 @@ import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.internal.PartialRestore;
 import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.StoredLocks;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.GarbageConfig;
 import java.io.IOException;
@@ -72,6 +73,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
                     ErrorCode.ADMIN_SHUTDOWN);
 
     public final SimWorld world;
+    private final Cluster cluster;
     private final SimRandom random;
     private final GarbageConfig garbage;
     private final Map<NodeId, Life> lives = new TreeMap<>();
@@ -131,7 +133,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
         world = new SimWorld(seed);
         random = world.random("backup");
         Cluster.NODES.forEach(node -> world.machine(node).clock().jumpMillis(day * DAY_MILLIS));
-        Cluster cluster = new Cluster(world, Cluster.Switches.NONE, layout, this::start);
+        cluster = new Cluster(world, Cluster.Switches.NONE, layout, this::start);
         cluster.collectNoGarbage();
         cluster.startAs(release);
         configure.accept(cluster);
@@ -233,6 +235,10 @@ public final class BackupCluster implements Gateways, AutoCloseable {
         return lives.values().stream()
                 .mapToLong(life -> life.node().env().metrics().snapshot().getOrDefault(metric, 0L))
                 .sum();
+    }
+
+    List<ByteSlice> storedLocks() {
+        return StoredLocks.onLeaders(cluster);
     }
 
     void sleep(Duration time) {

@@ -52,6 +52,7 @@ final class BankRun implements AutoCloseable {
             PrefixGroup.rules("account/", "ledger/", "register/");
 
     private final SimWorld world;
+    private final LostNotices lostNotices;
     private final boolean hasSlices;
     private final FaultPlan plan;
     private final Cluster cluster;
@@ -72,7 +73,8 @@ final class BankRun implements AutoCloseable {
             long swept,
             long splits,
             long copyReads,
-            SliceChanges slices) {}
+            SliceChanges slices,
+            int lostNotices) {}
 
     /// Prints what came of the runs of the given seeds, for another JVM to be compared with.
     public static void main(String[] seeds) {
@@ -107,7 +109,7 @@ final class BankRun implements AutoCloseable {
     /// @param given the faults; drawn from the seed where null
     private BankRun(long seed, Cluster.Switches switches, @Nullable FaultPlan given) {
         world = new SimWorld(seed);
-        LostNotices.bySeed(world);
+        lostNotices = LostNotices.bySeed(world);
         SimRandom random = world.random("run");
         hasSlices =
                 given == null
@@ -152,7 +154,8 @@ final class BankRun implements AutoCloseable {
                 cluster.swept(),
                 cluster.automaticSplits(),
                 cluster.everCounted("quorate_txn_reference_local_reads_total"),
-                slices);
+                slices,
+                lostNotices.count());
     }
 
     @Override

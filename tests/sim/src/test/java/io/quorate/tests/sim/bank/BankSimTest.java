@@ -8,6 +8,7 @@ import io.quorate.region.api.RegionFaults;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Tier;
 import io.quorate.tests.sim.Cluster.Switches;
+import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.slices.SliceChanges;
 import io.quorate.txn.api.TxnFaults;
@@ -27,6 +28,7 @@ class BankSimTest {
         LongAdder copyReads = new LongAdder();
         LongAdder splits = new LongAdder();
         AtomicReference<SliceChanges> slices = new AtomicReference<>(SliceChanges.NONE);
+        LostNotices.Total lostNotices = new LostNotices.Total();
         new SeedRunner(4, 500)
                 .run(seed -> {
                     BankRun.Outcome outcome = BankRun.run(seed, Switches.NONE);
@@ -34,8 +36,10 @@ class BankSimTest {
                     runs.increment();
                     copyReads.add(outcome.copyReads());
                     splits.add(outcome.splits());
+                    lostNotices.add(outcome.lostNotices());
                     slices.accumulateAndGet(outcome.slices(), SliceChanges::plus);
                 });
+        lostNotices.judge(4);
         slices.get().judge(SliceChanges.FAULT_RUNS_MIN);
         if (runs.sum() >= 4) {
             assertThat(copyReads.sum()).as("reads of copies").isPositive();

@@ -32,6 +32,7 @@ import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.Statements;
+import io.quorate.tests.sim.StoredLocks;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.GarbageConfig;
@@ -332,6 +333,10 @@ final class RecoveryRun implements AutoCloseable {
 
     void loseAllNotices() {
         LostNotices.all(world);
+    }
+
+    List<ByteSlice> storedLocks() {
+        return StoredLocks.onLeaders(cluster);
     }
 
     void runFor(Duration time) {

@@ -32,6 +32,8 @@ class UnloggedRecoveryTest {
                         "COMMIT");
             }
             run.runFor(Duration.ofMillis(keepsLatest ? 30 : 2_900));
+            int unlogged = run.storedLocks().size();
+            assertThat(unlogged).as("rows without a commit record").isGreaterThanOrEqualTo(2);
             run.destroy(1, false);
 
             RecoveryRun.Told told = run.recover(keepsLatest);
@@ -39,7 +41,8 @@ class UnloggedRecoveryTest {
 
             String label = keepsLatest ? "unconfirmed" : "completed";
             assertThat(told.changes())
-                    .anyMatch(line -> line.startsWith(label + "\tquorate.public.t\t"));
+                    .filteredOn(line -> line.startsWith(label + "\tquorate.public.t\t"))
+                    .hasSizeGreaterThanOrEqualTo(unlogged);
             assertThat(run.sql(new NodeId(4), "SELECT id::text FROM t ORDER BY t.id"))
                     .map(row -> row[0])
                     .containsExactly("-3", "-2", "-1", "1", "2", "3");

@@ -48,6 +48,7 @@ final class IsolationRun {
                     "child/");
 
     private final SimWorld world;
+    private final LostNotices lostNotices;
     private final boolean hasSlices;
     private final FaultPlan plan;
     private final Cluster cluster;
@@ -68,18 +69,19 @@ final class IsolationRun {
             boolean hasWriteSkew,
             boolean movedReplicas,
             SliceChanges slices,
-            long copyReads) {}
+            long copyReads,
+            int lostNotices) {}
 
     static Outcome run(long seed) {
         try (SimWorld world = new SimWorld(seed)) {
             world.varyShortcuts();
-            LostNotices.bySeed(world);
             return new IsolationRun(world).run();
         }
     }
 
     private IsolationRun(SimWorld world) {
         this.world = world;
+        lostNotices = LostNotices.bySeed(world);
         hasSlices = MovingSlices.isChosen(world.seed(), 6);
         FaultPlan drawn = FaultPlan.drawn(world.random("run"), FAULTS_LAST);
         plan =
@@ -135,7 +137,8 @@ final class IsolationRun {
                 !allowed.isEmpty(),
                 moved,
                 slices,
-                cluster.everCounted("quorate_txn_reference_local_reads_total"));
+                cluster.everCounted("quorate_txn_reference_local_reads_total"),
+                lostNotices.count());
     }
 
     /// In each life of a node.

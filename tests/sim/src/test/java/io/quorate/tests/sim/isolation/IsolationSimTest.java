@@ -3,6 +3,7 @@ package io.quorate.tests.sim.isolation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testing.Scaled;
+import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.slices.SliceChanges;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,6 +20,7 @@ class IsolationSimTest {
         LongAdder moved = new LongAdder();
         LongAdder copyReads = new LongAdder();
         AtomicReference<SliceChanges> slices = new AtomicReference<>(SliceChanges.NONE);
+        LostNotices.Total lostNotices = new LostNotices.Total();
         new SeedRunner(12, 1_000)
                 .run(seed -> {
                     IsolationRun.Outcome outcome = IsolationRun.run(seed);
@@ -27,8 +29,10 @@ class IsolationSimTest {
                     committed.add(outcome.committed());
                     skewed.add(outcome.hasWriteSkew() ? 1 : 0);
                     moved.add(outcome.movedReplicas() ? 1 : 0);
+                    lostNotices.add(outcome.lostNotices());
                     slices.accumulateAndGet(outcome.slices(), SliceChanges::plus);
                 });
+        lostNotices.judge(10);
         slices.get().judge(SliceChanges.FAULT_RUNS_MIN);
         System.out.printf(
                 "%s runs: %s serializable commits and no anomaly; write skew at REPEATABLE READ in %s runs; replicas moved in %s%n",

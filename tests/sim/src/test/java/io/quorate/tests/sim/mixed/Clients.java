@@ -37,6 +37,7 @@ final class Clients implements AutoCloseable {
 
     final SimWorld world;
     final Cluster cluster;
+    final LostNotices lostNotices;
     private final Engines engines;
     private final Map<NodeId, Life> lives = new TreeMap<>();
     private int started;
@@ -53,7 +54,7 @@ final class Clients implements AutoCloseable {
         this.engines = engines;
         world = new SimWorld(seed);
         world.varyShortcuts();
-        LostNotices.bySeed(world);
+        lostNotices = LostNotices.bySeed(world);
         cluster = Cluster.withoutCollector(world, SplitConfig.STANDARD, this::opened);
         cluster.startAs(release);
         assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
@@ -82,6 +83,16 @@ final class Clients implements AutoCloseable {
             for (String table : tables) {
                 alone(sql -> sql.run("ALTER TABLE " + table + " SET (reference)"));
             }
+        }
+    }
+
+    /// Splits and scatters a table in the runs that lose commit notices, because a commit in one region sends none.
+    void maybeSpread(String table, int splitKey) {
+        if (LostNotices.isChosen(world.seed())) {
+            alone(sql ->
+                    sql.run(
+                            "ALTER TABLE %1$s SPLIT AT (%2$d); ALTER TABLE %1$s SCATTER"
+                                    .formatted(table, splitKey)));
         }
     }
 

@@ -40,6 +40,7 @@ final class LongTransactionRun {
                                 + "; CREATE TABLE counter (id int PRIMARY KEY, n bigint)"
                                 + "; INSERT INTO counter VALUES (1, 0), (2, 0); COMMIT"));
         clients.maybeSetReference("item", "counter");
+        clients.maybeSpread("item", 2);
         LongTransactionRun run = new LongTransactionRun(clients.maybeStartFaults(LENGTH));
         clients.start(1, run::transact);
         clients.start(1, run::tick);

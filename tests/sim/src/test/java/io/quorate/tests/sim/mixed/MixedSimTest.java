@@ -1,6 +1,7 @@
 package io.quorate.tests.sim.mixed;
 
 import io.quorate.testing.Scaled;
+import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.SeedRunner;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -55,11 +56,14 @@ class MixedSimTest {
     }
 
     private static void run(int longSeeds, Consumer<Clients> workload) {
+        LostNotices.Total lostNotices = new LostNotices.Total();
         new SeedRunner(1, longSeeds)
                 .run(seed -> {
                     try (Clients clients = new Clients(seed)) {
                         workload.accept(clients);
+                        lostNotices.add(clients.lostNotices.count());
                     }
                 });
+        lostNotices.judge(100);
     }
 }

@@ -36,6 +36,7 @@ final class SerializableDdlRun {
             clients.alone(sql -> sql.run("BEGIN; " + migrations.create() + "; COMMIT"));
             clients.maybeSetReference(migrations.table());
         }
+        clients.maybeSpread("entry1", 10);
         boolean hasFaults = clients.maybeStartFaults(LENGTH);
         for (int table = 0; table < TABLES; table++) {
             clients.start(1, tableOf(table)::runOne);

@@ -28,6 +28,8 @@ final class WaitingStatementRun {
                                 + "; CREATE TABLE total (id int PRIMARY KEY, amount bigint)"
                                 + "; INSERT INTO total VALUES (0, 0), (1, 0); COMMIT"));
         clients.maybeSetReference("item", "total");
+        clients.maybeSpread("item", CARTS * ITEMS);
+        clients.maybeSpread("total", 1);
         WaitingStatementRun run = new WaitingStatementRun();
         boolean hasFaults = clients.maybeStartFaults(LENGTH);
         clients.start(1, ITEM::runOne);

@@ -21,6 +21,7 @@ final class Comparison implements AutoCloseable {
     private @Nullable SimulatedDatabase cluster;
     private @Nullable Runner quorate;
     private @Nullable SlicedCluster sliced;
+    private @Nullable LostNotices lostNotices;
 
     /// @param reason why the schedule passes or fails
     /// @param script of a failure: what each database did
@@ -106,6 +107,11 @@ final class Comparison implements AutoCloseable {
         return sliced == null ? SliceChanges.NONE : sliced.changes();
     }
 
+    /// The commit notices that the last cluster has lost.
+    int lostNotices() {
+        return lostNotices == null ? 0 : lostNotices.count();
+    }
+
     /// Removes steps and settings for as long as the schedule fails for the same reason.
     ///
     /// @param withSchema also removes definitions, each of which costs a new cluster
@@ -151,9 +157,9 @@ final class Comparison implements AutoCloseable {
             if (clusterSeed % 2 == 1) {
                 cluster.decline(Shortcut.LOCAL_BUILD);
             }
-            LostNotices.bySeed(cluster.world());
             quorate = new Runner(cluster);
             quorate.install(schema);
+            lostNotices = LostNotices.bySeed(cluster.world());
         }
         return quorate;
     }

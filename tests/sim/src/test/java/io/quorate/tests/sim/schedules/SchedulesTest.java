@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
+import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.locks.PostgresDatabase;
 import io.quorate.tests.sim.slices.SliceChanges;
 import java.io.IOException;
@@ -30,6 +31,7 @@ class SchedulesTest {
             Pattern.compile(System.getProperty("quorate.schemas", ""), Pattern.DOTALL);
     private final Map<String, Integer> counts = new TreeMap<>();
     private final List<Long> failedSeeds = new ArrayList<>();
+    private final LostNotices.Total lostNotices = new LostNotices.Total();
     private int withWaits;
     private SliceChanges slices = SliceChanges.NONE;
 
@@ -47,6 +49,7 @@ class SchedulesTest {
         assertThat(total).as("schedules run").isPositive();
         System.out.printf("%d schedules, %d with waits: %s%n", total, withWaits, counts);
         assertThat(failedSeeds).as("failed seeds").isEmpty();
+        lostNotices.judge(first == 0 && schemas.pattern().isEmpty() ? 4 : 40);
         slices.judge(first == 0 && total >= 4 * SEEDS_PER_SCHEMA ? 1 : SliceChanges.FAULT_RUNS_MIN);
     }
 
@@ -87,6 +90,7 @@ class SchedulesTest {
                 }
             }
             slices = slices.plus(comparison.sliceChanges());
+            lostNotices.add(comparison.lostNotices());
         }
         return next;
     }

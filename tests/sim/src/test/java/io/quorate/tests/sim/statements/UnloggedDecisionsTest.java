@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.region.RegionStoreOptions;
 import io.quorate.region.codec.CommitNotice;
 import io.quorate.tests.sim.LostNotices;
+import io.quorate.tests.sim.StoredLocks;
 import io.quorate.tests.sim.schema.Scenario;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnloggedDecisionsTest {
     private static final String READS = "quorate_region_reads_total";
     private static final String RESOLVED = "quorate_txn_settled_locks_total";
+    private static final byte TABLE_PREFIX = 't';
+    private static final byte FEED_PREFIX = 'r';
     private static final String SUMS = "SELECT count(*), sum(v)::int FROM t";
 
     private final Scenario cluster = new Scenario();
@@ -36,6 +39,7 @@ class UnloggedDecisionsTest {
         createTable();
         for (int round = 1; round <= 4; round++) {
             change(round);
+            assertUnlogged();
             // The first of these fills the cache, with rows that have only locks.
             assertThat(reader.query(SUMS)).isEqualTo("201|" + 11 * round);
             assertThat(reader.query(SUMS)).isEqualTo("201|" + 11 * round);
@@ -55,6 +59,7 @@ class UnloggedDecisionsTest {
         loseNoticesIf(losesNotices);
         reader.run("SET read_consistency = follower");
         change(1);
+        assertUnlogged();
         long onLeader = cluster.metric(1, READS);
 
         assertThat(reader.query(SUMS)).isEqualTo("201|11");
@@ -70,9 +75,13 @@ class UnloggedDecisionsTest {
         loseNoticesIf(losesNotices);
         reader.run("SET read_consistency = stale");
         change(1);
+        assertUnlogged();
 
         List<String> seen = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
+            if (losesNotices && !seen.contains("201|11")) {
+                assertUnlogged();
+            }
             seen.add(reader.query(SUMS));
             cluster.world.runFor(Duration.ofMillis(100));
         }
@@ -85,6 +94,7 @@ class UnloggedDecisionsTest {
         createTable();
         reader.run("SET read_consistency = stale");
         change(1);
+        assertUnlogged();
         cluster.world.runFor(Duration.ofMillis(2_100));
         cluster.world
                 .network()
@@ -108,7 +118,14 @@ class UnloggedDecisionsTest {
 
         for (int round = 1; round <= 3; round++) {
             change(round);
+            assertThat(StoredLocks.onLeaders(cluster.cluster()))
+                    .as("the feed's own key has no commit record")
+                    .anyMatch(key -> key.get(0) == FEED_PREFIX);
+            long beganNanos = cluster.world.nowNanos();
             assertThat(reader.query(take)).isEqualTo("BUDIC");
+            assertThat(Duration.ofNanos(cluster.world.nowNanos() - beganNanos))
+                    .as("the feed does not wait for the store's timer")
+                    .isLessThan(Duration.ofMillis(240));
         }
         cluster.world.runFor(Duration.ofSeconds(1));
         assertThat(reader.query(take)).isEqualTo("null");
@@ -143,7 +160,6 @@ class UnloggedDecisionsTest {
     }
 
     private void createTable() {
-        // Garbage collection would resolve the locks.
         cluster.cluster().collectNoGarbage();
         cluster.cluster()
                 .storeBy(
@@ -162,6 +178,16 @@ class UnloggedDecisionsTest {
         cluster.moveLeaderTo(1);
         writer.run("ALTER TABLE t SPLIT AT (0)");
         cluster.world.runFor(Duration.ofSeconds(4));
+        // This snapshot holds back garbage collection, which would resolve the locks.
+        cluster.connect(1)
+                .run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT v FROM t WHERE id = 0");
+    }
+
+    private void assertUnlogged() {
+        assertThat(StoredLocks.onLeaders(cluster.cluster()))
+                .as("rows without a commit record")
+                .filteredOn(key -> key.get(0) == TABLE_PREFIX)
+                .hasSize(3);
     }
 
     private void loseNoticesIf(boolean loses) {
