@@ -43,6 +43,7 @@ import io.quorate.region.closed.QuietRegions;
 import io.quorate.region.closed.TimestampCloser;
 import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.codec.ReadIndexRequest;
+import io.quorate.region.internal.OverdueNotices;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCallCodec;
 import io.quorate.region.internal.SizeEstimates;
@@ -194,6 +195,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         groups.requests(),
                         groups::propose,
                         strays::commit,
+                        new OverdueNotices(),
                         new AtomicLong());
         recorder = new ClosedRecorder(env, groups);
         closer = new TimestampCloser(context, replicas, recorder);

@@ -25,6 +25,7 @@ import io.quorate.region.api.VersionQuery;
 import io.quorate.region.cache.CachedRows;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.format.LockRecord;
+import io.quorate.region.internal.OverdueNotices;
 import io.quorate.region.mvcc.CachedScan;
 import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.MultiRangeScan;
@@ -61,8 +62,6 @@ import org.jspecify.annotations.Nullable;
 /// For a [follower read][FollowerReads] the leader takes the steps before the snapshot ([#readIndex]), and the follower
 /// the others ([#onFollower]).
 final class ReadPipeline {
-    private static final long COMMIT_WAIT_NANOS = 50_000_000L;
-
     private final ReplicaContext context;
     private final RaftGroup group;
     private final RegionMachine machine;
@@ -165,28 +164,30 @@ final class ReadPipeline {
                         Deadline.exactlyIn(
                                 context.env(),
                                 Math.min(
-                                        Slack.stretch(context.env(), COMMIT_WAIT_NANOS),
+                                        Slack.stretch(context.env(), OverdueNotices.WAIT_NANOS),
                                         deadline.leftNanos() / 2));
             }
             long leftNanos = patience.leftNanos();
             Leadership.Term term = leadership.current();
-            // The notice of an expired lock is lost.
-            boolean isExpired =
-                    context.oracle().lastSeen().millis() - lock.start().millis()
-                            >= lock.ttlMillis();
+            if (term == null) {
+                break;
+            }
+            long waitNanos = isOverdue(lock) ? 0 : leftNanos;
             if (leftNanos <= 0
-                    || term == null
                     || !machine.lockRemovals()
-                            .await(
-                                    context.env(),
-                                    lock,
-                                    term.decided(),
-                                    isExpired ? 0 : leftNanos)) {
+                            .await(context.env(), lock, term.decided(), waitNanos)) {
+                context.overdueNotices().add(lock.start());
                 break;
             }
             reply = read.get();
         }
         return reply;
+    }
+
+    /// Whether the lock's notice is probably lost.
+    private boolean isOverdue(LockInfo lock) {
+        return context.overdueNotices().contains(lock.start())
+                || context.oracle().lastSeen().millis() - lock.start().millis() >= lock.ttlMillis();
     }
 
     private RegionReply getOnce(RegionRequest.Get request, Timestamp visible, Deadline deadline) {

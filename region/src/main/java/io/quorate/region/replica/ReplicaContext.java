@@ -10,6 +10,7 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.RowCache;
+import io.quorate.region.internal.OverdueNotices;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.RecordTimes;
@@ -61,6 +62,7 @@ public record ReplicaContext(
         GroupFeed requests,
         Consumer<List<Proposal>> proposals,
         Consumer<DecidedLocks> strayDecisions,
+        OverdueNotices overdueNotices,
         AtomicLong readFloor) {
 
     /// Takes what comes and goes. The regions a split made: they are in the engine and wait to be opened. Must not block.

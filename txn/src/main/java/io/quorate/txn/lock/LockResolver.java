@@ -14,6 +14,7 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.TxnStatus;
+import io.quorate.region.internal.OverdueNotices;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.TransactionManager;
@@ -57,6 +58,7 @@ public final class LockResolver {
     private final AsyncRecovery recovery;
     private final DecidedCache decided = new DecidedCache();
     private final StatusInquiries inquiries = new StatusInquiries(decided, this::askNow);
+    private final OverdueNotices overdue = new OverdueNotices();
     private final LongAdder resolvedCounter;
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -83,15 +85,22 @@ public final class LockResolver {
         return met.protocol() == CommitProtocol.VALIDATED && decided.get(met.start()) == null;
     }
 
-    /// Whether the lock's transaction is known to have ended, and may have left so many locks that a writer should not
-    /// wait for its coordinator to remove them.
+    /// Whether the lock's transaction is known to have ended, and a writer should not wait for its coordinator: it may have
+    /// left very many locks, or its notice is overdue.
     public boolean isLeftOver(LockInfo met) {
-        return met.protocol() != CommitProtocol.ASYNC && decided.get(met.start()) != null;
+        Decision known = decided.get(met.start());
+        return known != null && (mayBeOneOfMany(met, known) || overdue.contains(met.start()));
     }
 
-    /// Records that a lock request had to resolve a lock. An async commit leaves only a few.
+    /// An async commit has few locks. A row lock of a committed transaction was most likely seen just before its prewrite.
+    private static boolean mayBeOneOfMany(LockInfo met, @Nullable Decision known) {
+        return met.protocol() != CommitProtocol.ASYNC
+                && !(met.kind() == LockKind.PESSIMISTIC && known instanceof Decision.Committed);
+    }
+
+    /// Records that a lock request had to resolve a lock.
     void noteCleared(LockInfo met) {
-        if (met.protocol() != CommitProtocol.ASYNC) {
+        if (mayBeOneOfMany(met, decided.get(met.start()))) {
             leftOversUntilNanos = calls.env().clock().nanos() + LEFT_OVERS_NANOS;
         }
     }
@@ -172,7 +181,12 @@ public final class LockResolver {
     public Resolution resolveForWrite(LockInfo met, List<ByteSlice> keys) {
         List<ByteSlice> rest = keys.subList(keys.indexOf(met.key()), keys.size());
         Decision known = decided.get(met.start());
-        return known == null ? resolve(met, Timestamp.ZERO, rest) : carryOut(met, known, rest);
+        Resolution resolution =
+                known == null ? resolve(met, Timestamp.ZERO, rest) : carryOut(met, known, rest);
+        if (resolution instanceof Resolution.Cleared) {
+            overdue.add(met.start());
+        }
+        return resolution;
     }
 
     /// For garbage collection: as for a writer, but with the second lock of a transaction all behind it in the region go.

@@ -7,7 +7,10 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.LockKind;
+import io.quorate.region.internal.OverdueNotices;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +27,8 @@ public final class LockWait implements AutoCloseable {
     /// The same where a deadlock is likely. The detector is told at once, and waits grow half as fast.
     private static final long EAGER_SLICE_MILLIS = 1;
 
-    /// A holder that has been in the way for less is taken to be alive.
-    private static final long TRUST_NANOS = 10_000_000;
+    /// How long a prewritten lock of a two-phase commit is trusted. A large commit leaves its locks long after it has ended.
+    private static final long TWO_PHASE_TRUST_NANOS = 10_000_000;
 
     /// How long to wait at most before asking again whether the holder lives, and telling the detector
     /// again.
@@ -49,7 +52,7 @@ public final class LockWait implements AutoCloseable {
     private final boolean yields;
     private long startedNanos;
     private boolean started;
-    private @Nullable Timestamp holder;
+    private @Nullable LockInfo holder;
     private long holderSinceNanos;
     private boolean registered;
 
@@ -76,13 +79,28 @@ public final class LockWait implements AutoCloseable {
     /// @param nowMillis about the oracle's time
     public boolean suspects(LockInfo lock, long nowMillis) {
         long now = env.clock().nanos();
-        if (!lock.start().equals(holder)) {
-            holder = lock.start();
+        // A holder that has prewritten meanwhile is making progress.
+        if (holder == null
+                || !lock.start().equals(holder.start())
+                || (isRowLock(holder) && !isRowLock(lock))) {
+            holder = lock;
             holderSinceNanos = now;
         }
-        return now - holderSinceNanos >= TRUST_NANOS
+        return now - holderSinceNanos >= trustNanos(lock)
                 || isExpired(lock, nowMillis)
                 || hasTimedOut(now);
+    }
+
+    /// How long a lock may be in the way before its holder is suspected. Resolving the lock of a healthy commit would latch the
+    /// row for the Raft round that its notice saves.
+    private long trustNanos(LockInfo lock) {
+        return isRowLock(lock) || lock.protocol() == CommitProtocol.ASYNC
+                ? Slack.stretch(env, OverdueNotices.WAIT_NANOS)
+                : TWO_PHASE_TRUST_NANOS;
+    }
+
+    private static boolean isRowLock(LockInfo lock) {
+        return lock.kind() == LockKind.PESSIMISTIC;
     }
 
     static boolean isExpired(LockInfo lock, long nowMillis) {
