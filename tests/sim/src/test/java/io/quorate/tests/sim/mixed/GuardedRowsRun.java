@@ -52,7 +52,11 @@ final class GuardedRowsRun {
     }
 
     private void write(Connection sql) {
-        String update = "UPDATE guarded SET n = n + 1 WHERE id = " + sql.env.node().value();
+        // A second row makes it an async commit, which sends a notice.
+        String update =
+                "UPDATE guarded SET n = n + 1 WHERE id = "
+                        + sql.env.node().value()
+                        + sql.oneOf("", " OR id = 0");
         boolean inBlock = sql.random.chance(0.8);
         if (isAdvisory) {
             sql.run(
