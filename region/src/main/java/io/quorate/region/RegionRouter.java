@@ -626,16 +626,21 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
             if (local != null && target.equals(env.node())) {
                 return new CallResult.Answered<>(local.execute(call, tryNanos));
             }
-            long waitNanos =
-                    toSend instanceof RegionRequest.PessimisticLock lock
-                            ? Math.max(0, lock.waitMillis()) * NANOS_PER_MILLI
-                            : WriteCost.of(toSend).extraNanos();
             return env.network()
-                    .call(
-                            target,
-                            RegionServices.REGION,
-                            call,
-                            Slack.shortenIfSilent(env, target, tryNanos) + waitNanos);
+                    .call(target, RegionServices.REGION, call, timeoutOf(toSend, target, tryNanos));
+        }
+
+        /// A lock request's wait is not stretched: its sender has allowed for the slack, and the leader waits exactly that long.
+        private long timeoutOf(RegionRequest toSend, NodeId target, long tryNanos) {
+            long workNanos =
+                    Slack.shortenIfSilent(env, target, tryNanos)
+                            + WriteCost.of(toSend).extraNanos();
+            if (toSend instanceof RegionRequest.PessimisticLock lock && lock.waitMillis() > 0) {
+                long waitNanos = lock.waitMillis() * NANOS_PER_MILLI;
+                return Slack.unstretchFor(
+                        env, target, Slack.stretchFor(env, target, workNanos) + waitNanos);
+            }
+            return workNanos;
         }
 
         /// A replica could not help, another one may: at once, unless all were asked since the last pause.

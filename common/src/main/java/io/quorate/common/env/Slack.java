@@ -47,6 +47,17 @@ public final class Slack {
         return isSilent(env, node) ? timeoutNanos : stretch(env, timeoutNanos);
     }
 
+    /// The inverse of [#stretchFor]: the timeout for a call that is to end after `totalNanos`. The network stretches every
+    /// timeout, so a time that already allows for the slack would otherwise grow with its square.
+    public static long unstretchFor(Env env, NodeId node, long totalNanos) {
+        long slackNanos = nanos(env);
+        if (slackNanos == 0 || totalNanos <= 0 || isSilent(env, node)) {
+            return totalNanos;
+        }
+        double writes = Math.clamp(totalNanos / (SECOND_NANOS + slackNanos), 1, WRITES_MAX);
+        return Math.max(1, totalNanos - (long) (writes * slackNanos));
+    }
+
     /// The timeout of a call that can be repeated elsewhere: short if the node has stopped answering.
     public static long shortenIfSilent(Env env, NodeId node, long timeoutNanos) {
         return isSilent(env, node) ? Math.min(timeoutNanos, SILENT_TRY_NANOS) : timeoutNanos;

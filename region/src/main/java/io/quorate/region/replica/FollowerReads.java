@@ -3,6 +3,7 @@ package io.quorate.region.replica;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Slack;
 import io.quorate.common.internal.Deadline;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.KeyRange;
@@ -69,7 +70,8 @@ record FollowerReads(
             return false;
         }
         ReadIndexRequest request = new ReadIndexRequest(read, header, range);
-        if (!(env.network().call(leader, RegionServices.READ_INDEX, request, deadline.leftNanos())
+        long timeoutNanos = Slack.unstretchFor(env, leader, deadline.leftNanos());
+        if (!(env.network().call(leader, RegionServices.READ_INDEX, request, timeoutNanos)
                         instanceof CallResult.Answered<Long>(Long index))
                 || index == 0) {
             return false;

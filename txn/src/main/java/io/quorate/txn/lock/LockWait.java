@@ -114,9 +114,11 @@ public final class LockWait implements AutoCloseable {
     }
 
     /// How many milliseconds a request may wait before any holder is known. It is 0 where a deadlock is likely, since the detector
-    /// must then be told first.
+    /// must then be told first. It is also 0 where the slack makes a slice long: even for a free row, the wait is added to the
+    /// call's timeout and to the lock's time to live.
     long firstSliceMillis() {
-        return isEager() ? 0 : withinTimeout(FIRST_SLICE_MILLIS + slackMillis(0), 0);
+        long millis = FIRST_SLICE_MILLIS + slackMillis(0);
+        return isEager() || millis > SLICE_MILLIS_MAX ? 0 : withinTimeout(millis, 0);
     }
 
     /// Records that a slice has ended without the lock. If it was the first, the wait began with it, and not with the search for
