@@ -13,7 +13,8 @@ class SqlSimTest {
     @Test
     void moneyIsNeitherMadeNorLostInSqlUnderFaults() {
         AtomicReference<SliceChanges> slices = new AtomicReference<>(SliceChanges.NONE);
-        new SeedRunner(2, 200)
+        // Seed 1 has moving slices, and seed 2 a reference table.
+        new SeedRunner(3, 200)
                 .run(seed ->
                         slices.accumulateAndGet(SqlRun.run(seed).slices(), SliceChanges::plus));
         slices.get().judge(SliceChanges.FAULT_RUNS_MIN);

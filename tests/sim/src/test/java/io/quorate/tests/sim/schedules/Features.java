@@ -1,5 +1,6 @@
 package io.quorate.tests.sim.schedules;
 
+import io.quorate.tests.sim.ReferenceSeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,8 +53,7 @@ final class Features {
                     new Feature(0.25, SharedStateFeatures::sequenceChanges),
                     new Feature(0.25, SharedStateFeatures::sharedLargeObject),
                     new Feature(0.3, SharedStateFeatures::transactionIds),
-                    new Feature(0.2, SharedStateFeatures::openWriters),
-                    new Feature(0.3, Features::referenceTables));
+                    new Feature(0.2, SharedStateFeatures::openWriters));
 
     private Features() {}
 
@@ -64,6 +64,10 @@ final class Features {
                 grammar.beginFeature();
                 feature.add().accept(grammar);
             }
+        }
+        // The offset leaves ordinary tables to schema 3, the only one with moving slices in the default tier.
+        if (ReferenceSeeds.includes(seed + 1)) {
+            referenceTables(grammar);
         }
         return grammar;
     }

@@ -33,6 +33,7 @@ class SchedulesTest {
     private final List<Long> failedSeeds = new ArrayList<>();
     private final LostNotices.Total lostNotices = new LostNotices.Total();
     private int withWaits;
+    private int withReferenceTables;
     private SliceChanges slices = SliceChanges.NONE;
 
     @Test
@@ -49,6 +50,9 @@ class SchedulesTest {
         assertThat(total).as("schedules run").isPositive();
         System.out.printf("%d schedules, %d with waits: %s%n", total, withWaits, counts);
         assertThat(failedSeeds).as("failed seeds").isEmpty();
+        if (schemas.pattern().isEmpty() && total >= 4 * SEEDS_PER_SCHEMA) {
+            assertThat(withReferenceTables).as("schedules with reference tables").isPositive();
+        }
         lostNotices.judge(first == 0 && schemas.pattern().isEmpty() ? 4 : 40);
         slices.judge(first == 0 && total >= 4 * SEEDS_PER_SCHEMA ? 1 : SliceChanges.FAULT_RUNS_MIN);
     }
@@ -73,6 +77,7 @@ class SchedulesTest {
                 Comparison.Verdict verdict = comparison.judge(schedule);
                 counts.merge(verdict.passes() ? verdict.reason() : "failed", 1, Integer::sum);
                 withWaits += verdict.waited() ? 1 : 0;
+                withReferenceTables += grammar.schema.hasReferenceTables() ? 1 : 0;
                 if (!verdict.passes()) {
                     String report =
                             "# -Dquorate.seed=%d: %s%n%s"
