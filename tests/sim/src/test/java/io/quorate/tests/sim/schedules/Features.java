@@ -65,7 +65,8 @@ final class Features {
                 feature.add().accept(grammar);
             }
         }
-        // The offset leaves ordinary tables to schema 3, the only one with moving slices in the default tier.
+        // The offset leaves ordinary tables to schema 3, the only one with moving slices in the
+        // default tier.
         if (ReferenceSeeds.includes(seed + 1)) {
             referenceTables(grammar);
         }
