@@ -1,23 +1,20 @@
-"""Gives JVMs an equal CPU quota, by pausing each according to its CPU time. Unlike a control group, this needs no privileges."""
+"""Gives JVMs an equal CPU quota, with a control group for each."""
 
 import os
-import signal
-import threading
 import time
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
-POLL_SECONDS = 0.005
-SAVED_SECONDS_MAX = 0.1  # for which unused quota is kept; the default period of cpu.max
+# Shorter than Linux's default, because a throttled node keeps its row locks until the period ends.
+PERIOD_MICROS = 40_000
 
 
 class Jvm:
     """A running JVM with a fixed number of compiler threads."""
 
     def __init__(self, pid: int) -> None:
-        self._pid = pid
+        self.pid = pid
         self._compilers = []
         for task in Path(f"/proc/{pid}/task").iterdir():
             with suppress(FileNotFoundError, ProcessLookupError):  # The thread has just ended.
@@ -29,41 +26,25 @@ class Jvm:
 
     def work_seconds(self) -> float:
         """Its CPU time without the JIT compilers."""
-        clock = ~self._pid << 3 | 2  # what clock_getcpuclockid(3) returns on Linux
+        clock = ~self.pid << 3 | 2  # what clock_getcpuclockid(3) returns on Linux
         return time.clock_gettime(clock) - self.jit_seconds()
-
-    def set_paused(self, is_paused: bool) -> None:
-        with suppress(ProcessLookupError):  # The next reading fails.
-            os.kill(self._pid, signal.SIGSTOP if is_paused else signal.SIGCONT)
 
 
 @contextmanager
 def limited(jvms: list[Jvm], cores: float) -> Iterator[None]:
-    ended = threading.Event()
-    with ThreadPoolExecutor(1) as thread:
-        enforcing = thread.submit(_enforce, jvms, cores, ended)
-        try:
-            yield
-        finally:
-            ended.set()
-        enforcing.result()
-
-
-def _enforce(jvms: list[Jvm], cores: float, ended: threading.Event) -> None:
-    """A token bucket for each JVM. What one overdraws between two polls lengthens its pause."""
-    allowed = {jvm: jvm.work_seconds() for jvm in jvms}
-    paused = dict.fromkeys(jvms, False)
-    last = time.monotonic()
-    try:
-        while not ended.wait(POLL_SECONDS):
-            now = time.monotonic()
-            for jvm in jvms:
-                used = jvm.work_seconds()
-                allowed[jvm] = min(allowed[jvm] + cores * (now - last), used + cores * SAVED_SECONDS_MAX)
-                if paused[jvm] != (used > allowed[jvm]):
-                    paused[jvm] = not paused[jvm]
-                    jvm.set_paused(paused[jvm])
-            last = now
-    finally:
+    """Creates the groups below the folder CGROUP, and afterwards moves the JVMs into that folder's group."""
+    parent = Path(os.environ["CGROUP"])
+    micros = round(cores * PERIOD_MICROS)
+    with ExitStack() as stack:
         for jvm in jvms:
-            jvm.set_paused(False)
+            group = parent / f"quorate-bench-{jvm.pid}"
+            group.mkdir()
+            stack.callback(group.rmdir)
+            if (group / "cpu.max").exists():
+                (group / "cpu.max").write_text(f"{micros} {PERIOD_MICROS}")
+            else:
+                (group / "cpu.cfs_period_us").write_text(str(PERIOD_MICROS))
+                (group / "cpu.cfs_quota_us").write_text(str(micros))
+            (group / "cgroup.procs").write_text(str(jvm.pid))
+            stack.callback((parent / "cgroup.procs").write_text, str(jvm.pid))
+        yield

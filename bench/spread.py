@@ -1,7 +1,7 @@
 """The steps of spread.sh. A CLUSTER is one argument, with PID:SQL_PORT:HTTP_PORT of each node in the order of their ids.
 
     prepare CLUSTER              loads, scatters and warms up
-    measure PART CLUSTER...      prints a line of JSON for each workload, which runs on all the clusters at once
+    measure PART...              alternates the parts, each NAME,CLUSTER[,CLUSTER], and prints a line of JSON for each run
     oracle CLUSTER               prints a line of JSON for each number of clients
     report                       turns those lines into Markdown
 """
@@ -19,6 +19,7 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from functools import partial
 from pathlib import Path
+from statistics import median
 from typing import NamedTuple
 from urllib.request import urlopen
 
@@ -28,11 +29,12 @@ QUOTA = float(os.environ.get("QUOTA", "0.2"))
 CLIENTS_PER_NODE = int(os.environ.get("CLIENTS_PER_NODE", "8"))
 WAREHOUSES_PER_NODE = int(os.environ.get("WAREHOUSES_PER_NODE", "4"))
 SHRINK = int(os.environ.get("TPCC_SHRINK", "20"))
+ROUNDS = int(os.environ.get("ROUNDS", "3"))
 SECONDS_PER_RUN = int(os.environ.get("SECONDS_PER_RUN", "30"))
 WARM_UP_SECONDS = int(os.environ.get("WARM_UP_SECONDS", "60"))
 SETTLE_SECONDS = int(os.environ.get("SETTLE_SECONDS", "180"))
 
-SHORT_RUN_SECONDS = max(1, SECONDS_PER_RUN // 4)
+SHORT_RUN_SECONDS = max(1, SECONDS_PER_RUN // 3)
 ORACLE_CLIENTS_PER_NODE = (1, 32)
 POLL_SECONDS = 2
 STEADY_POLLS = 3
@@ -225,7 +227,7 @@ def prepare(cluster: Cluster) -> None:
     load = tpcc_command("load", cluster[:1], "--warehouses", WAREHOUSES_PER_NODE * len(cluster), "--shrink", SHRINK)
     subprocess.run(load, stdout=sys.stderr, check=True)
     scatter(cluster)
-    runs = [partial(run, [cluster], SHORT_RUN_SECONDS * (2 if run is tpcc else 1)) for run in WORKLOADS.values()]
+    runs = [partial(run, [cluster], 2 * SECONDS_PER_RUN if run is tpcc else SHORT_RUN_SECONDS) for run in WORKLOADS.values()]
     warm_up(runs, WARM_UP_SECONDS * len(cluster))
     settle(cluster)
 
@@ -241,18 +243,20 @@ def require_rates(rates: list[float]) -> None:
         sys.exit("spread.py: a client failed in a measured run")
 
 
-def measure(part: str, clusters: list[Cluster]) -> None:
-    rates = []
-    for workload, run in WORKLOADS.items():
-        layouts = [layout_of(cluster) for cluster in clusters]
-        faults = [fault for layout in layouts if (fault := fault_of(layout, len(clusters[0])))]
-        with limited([node.jvm for cluster in clusters for node in cluster], QUOTA):
-            rate, use = run(clusters, SECONDS_PER_RUN)
-        moved = [layout_of(cluster) for cluster in clusters] != layouts
-        record(part=part, workload=workload, rate=rate, moved=moved, faults=faults, **use._asdict())
-        rates.append(rate)
+def measure_once(part: str, workload: str, clusters: list[Cluster]) -> float:
+    layouts = [layout_of(cluster) for cluster in clusters]
+    faults = [fault for layout in layouts if (fault := fault_of(layout, len(clusters[0])))]
+    with limited([node.jvm for cluster in clusters for node in cluster], QUOTA):
+        rate, use = WORKLOADS[workload](clusters, SECONDS_PER_RUN if workload == "tpcc" else SHORT_RUN_SECONDS)
+    moved = [layout_of(cluster) for cluster in clusters] != layouts
+    record(part=part, workload=workload, rate=rate, moved=moved, faults=faults, **use._asdict())
+    return rate
+
+
+def measure(parts: dict[str, list[Cluster]]) -> None:
+    rates = [measure_once(part, workload, clusters) for workload in WORKLOADS for _ in range(ROUNDS) for part, clusters in parts.items()]
     if "tpcc" in WORKLOADS:
-        for cluster in clusters:
+        for cluster in {cluster[0].port: cluster for clusters in parts.values() for cluster in clusters}.values():
             subprocess.run(tpcc_command("check", cluster[:1]), stdout=sys.stderr, check=True)
     require_rates(rates)
 
@@ -300,13 +304,27 @@ def print_table(rows: list[dict[str, str]]) -> None:
 def report() -> None:
     results = [json.loads(line) for line in sys.stdin]
     runs = [each for workload in WORKLOADS for each in results if each.get("workload") == workload]
-    three = {each["workload"]: each["rate"] for each in runs if each["part"] == "three"}
+    rates: dict[tuple[str, str], list[float]] = {}
+    for each in runs:
+        rates.setdefault((each["workload"], each["part"]), []).append(each["rate"])
+    ratios = {
+        (workload, part): [rate / three for rate, three in zip(own, rates.get((workload, "three"), []))]
+        for (workload, part), own in rates.items()
+    }
+    print_table([
+        {
+            "Workload": workload,
+            "Part": part,
+            "Median transactions/s": f"{median(rates[workload, part]):.0f}",
+            "× three (lowest round)": f"{median(rounds):.2f} ({min(rounds):.2f})" if rounds else "",
+        }
+        for (workload, part), rounds in ratios.items()
+    ])
     print_table([
         {
             "Workload": each["workload"],
             "Part": each["part"],
             "Transactions/s": f"{each['rate']:.0f}",
-            "× three": f"{each['rate'] / three[each['workload']]:.2f}" if each["workload"] in three else "",
             "CPU ms each": f"{1000 * sum(each['cores']) / each['rate']:.2f}",
             "Timestamps each": f"{sum(each['timestamps']) / each['rate']:.1f}",
             f"% of {QUOTA} cores, by node": ", ".join(f"{100 * cores / QUOTA:.0f}" for cores in each["cores"]),
@@ -336,12 +354,12 @@ def cluster_of(text: str) -> Cluster:
 
 if __name__ == "__main__":
     for ending in (signal.SIGTERM, signal.SIGHUP):
-        signal.signal(ending, signal.default_int_handler)  # so that the nodes are resumed
+        signal.signal(ending, signal.default_int_handler)  # so that the control groups are removed
     match sys.argv[1:]:
         case ["prepare", text]:
             prepare(cluster_of(text))
-        case ["measure", name, *texts]:
-            measure(name, [cluster_of(text) for text in texts])
+        case ["measure", *parts]:
+            measure({name: [cluster_of(text) for text in texts] for name, *texts in (part.split(",") for part in parts)})
         case ["oracle", text]:
             oracle(cluster_of(text))
         case ["report"]:

@@ -9,13 +9,13 @@
 #
 # Prints Markdown, with progress on stderr, and marks doubtful runs. If a step fails, the other parts still run, and the script fails at its end.
 #
-#   bench/spread.sh    about 25 minutes on two cores
+#   bench/spread.sh    about 30 minutes on two cores
 #
 #   PARTS="six three control oracle"    WORKLOADS="tpcc point_reads"    QUOTA=0.2 (cores for each node)
-#   CLIENTS_PER_NODE=8    WAREHOUSES_PER_NODE=4    TPCC_SHRINK=20    SECONDS_PER_RUN=30
+#   CLIENTS_PER_NODE=8    WAREHOUSES_PER_NODE=4    TPCC_SHRINK=20    ROUNDS=3    SECONDS_PER_RUN=30
 #   WARM_UP_SECONDS=60 (at most, for each node)    SETTLE_SECONDS=180 (at most, for each cluster)
 #
-# Needs Linux, psql, pgbench, python3, and Maven for the first build.
+# Needs root on Linux, for control groups. Also needs psql, pgbench, python3, and Maven for the first build.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -30,8 +30,12 @@ export PARTS=${PARTS:-six three control oracle} WORKLOADS=${WORKLOADS:-tpcc poin
 require_among PARTS "six three control oracle"
 require_among WORKLOADS "tpcc point_reads"
 
-# Six processes share the machine. A compiler thread that ended would leave its time in the total.
-export TOPOLOGY=three QUORATE_JAVA_OPTS="-Xmx1500m ${QUORATE_JAVA_OPTS:-} -XX:-UseDynamicNumberOfCompilerThreads"
+export CGROUP=/sys/fs/cgroup
+if [ -e $CGROUP/cpu/cpu.cfs_quota_us ]; then CGROUP+=/cpu; fi # version 1
+[ "$PARTS" = oracle ] || [ -w $CGROUP/cgroup.procs ] || { echo "spread.sh: CPU quotas need the right to write to $CGROUP" >&2; exit 2; }
+
+# Twelve processes share the machine. A compiler thread that ended would leave its time in the total.
+export TOPOLOGY=three QUORATE_JAVA_OPTS="-Xmx1g ${QUORATE_JAVA_OPTS:-} -XX:-UseDynamicNumberOfCompilerThreads"
 node_options=(--storage-memory 512MB --region-size 8GB)
 . bench/servers.sh
 
@@ -69,25 +73,28 @@ join_node() { # id
   done
 }
 
+parts=() # each as its name and its clusters, separated by commas
+
 if wants six; then
   start_cluster six
   for n in 4 5 6; do join_node "$n"; done
-  if step prepare "${nodes[*]}"; then step measure six "${nodes[*]}" || true; fi
-  stop_quorate
+  if step prepare "${nodes[*]}"; then parts+=("six,${nodes[*]}"); fi
 fi
 
 if wants three || wants control || wants oracle; then
   start_cluster three
   three=${nodes[*]}
-  is_prepared=false
-  if { wants three || wants control; } && step prepare "$three"; then is_prepared=true; fi
-  if wants three && $is_prepared; then step measure three "$three" || true; fi
-  if wants oracle; then step oracle "$three" || true; fi
-  if wants control && $is_prepared; then
-    start_cluster control
-    if step prepare "${nodes[*]}"; then step measure control "$three" "${nodes[*]}" || true; fi
+  if { wants three || wants control; } && step prepare "$three"; then
+    if wants three; then parts+=("three,$three"); fi
+    if wants control; then
+      start_cluster control
+      if step prepare "${nodes[*]}"; then parts+=("control,$three,${nodes[*]}"); fi
+    fi
   fi
 fi
+
+if ((${#parts[@]} > 0)); then step measure "${parts[@]}" || true; fi
+if wants oracle; then step oracle "$three" || true; fi
 
 python3 -B bench/spread.py report <"$work/results.jsonl"
 exit "$status"
