@@ -106,9 +106,8 @@ public final class LivenessLoop {
         return liveness;
     }
 
-    /// It depends on the sockets and the Raft loops anyway, so it shares their carriers and saves a context switch per event.
     public Tasks.Task start() {
-        return env.tasks().startUrgentLoop("raft-liveness", () -> Priority.SYSTEM.run(this::run));
+        return env.tasks().startLoop("raft-liveness", () -> Priority.SYSTEM.run(this::run));
     }
 
     public void stop() {
