@@ -165,10 +165,19 @@ class PointQueryTest {
         long jumped = oracleMillis() + 9_000;
         cluster.machine(oracle).clock().jumpMillis(9_000);
         cluster.machine(node(1)).clock().jumpMillis(9_000);
-        // The oracle follows when it next reads the other clocks.
+        // The oracle follows when it next reads the other clocks. The reader renews its lease in
+        // the same moment, and must do so first.
+        long delayNanos = Duration.ofMillis(30).toNanos();
+        cluster.world
+                .network()
+                .quality(
+                        new NodeId(node(1)),
+                        new NodeId(oracle),
+                        new LinkQuality(delayNanos, delayNanos, 0, 0, 0, 0));
         while (oracleMillis() < jumped) {
             cluster.world.runFor(Duration.ofMillis(5));
         }
+        cluster.world.network().heal();
         cluster.world.network().cut(new NodeId(oracle), new NodeId(node(2)));
         cluster.world.network().cut(new NodeId(node(2)), new NodeId(oracle));
         // It waits for the grace of a second, and not for the lease.
