@@ -7,6 +7,9 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.metrics.Slowness;
+import io.quorate.raftstore.founding.Charter;
+import io.quorate.raftstore.founding.ClusterEnv;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
 import io.quorate.region.RegionStoreOptions;
@@ -43,6 +46,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -148,6 +152,20 @@ final class ProtocolWorld implements AutoCloseable {
                 machine.env(),
                 new RegionRouter(machine.env(), null, () -> RegionCluster.NODES),
                 memory);
+    }
+
+    /// One that has measured a slack. Its network stretches timeouts by that, as a node's does.
+    Gateway slowGateway(long slackNanos) {
+        SimMachine machine = world.machine(new NodeId(nextGateway++));
+        machine.start();
+        Env env =
+                ClusterEnv.of(
+                        machine.env(),
+                        new Charter(0, new TreeMap<>()),
+                        machine.env()::clusterVersion);
+        env.metrics().setSlowness(new Slowness(slackNanos, Set.of()));
+        return new Gateway(
+                env, new RegionRouter(env, null, () -> RegionCluster.NODES), WriteMemory.ofHeap());
     }
 
     /// One on a store that does not lead the region of a key.

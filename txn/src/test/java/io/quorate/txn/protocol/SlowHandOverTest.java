@@ -6,7 +6,6 @@ import static io.quorate.txn.protocol.ProtocolWorld.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.Promise;
-import io.quorate.common.metrics.Slowness;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -16,7 +15,6 @@ import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.protocol.ProtocolWorld.Gateway;
 import io.quorate.txn.protocol.ProtocolWorld.Session;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -30,8 +28,7 @@ class SlowHandOverTest {
 
     @Test
     void aLongWaitEndsInTurnWithALiveLock() {
-        Gateway slow = world.gateway();
-        slow.env.metrics().setSlowness(new Slowness(SLACK_MILLIS * MILLI, Set.of()));
+        Gateway slow = world.slowGateway(SLACK_MILLIS * MILLI);
         world.run(() -> {
             Session holder = world.observer.begin(SNAPSHOT, lock(WaitPolicy.WAIT));
             Session waiter = slow.begin(SNAPSHOT, _ -> {});
@@ -66,8 +63,7 @@ class SlowHandOverTest {
                         false,
                         timeoutMillis);
         Consumer<Transaction> lockOther = each -> each.lock(List.of(key("m0")), WaitPolicy.WAIT);
-        Gateway slow = world.gateway();
-        slow.env.metrics().setSlowness(new Slowness(SLACK_MILLIS * MILLI, Set.of()));
+        Gateway slow = world.slowGateway(SLACK_MILLIS * MILLI);
         world.run(() -> {
             Session survivor = slow.begin(SNAPSHOT, lock(WaitPolicy.WAIT));
             Session victim = slow.begin(limited, lockOther);
