@@ -27,7 +27,9 @@ final class BatchingRules {
         return node instanceof PlanNode.LockRows
                 || node instanceof PlanNode.CommonScan
                 || node instanceof PlanNode.ViewScan
-                || node instanceof PlanNode.Recursive;
+                || node instanceof PlanNode.Recursive
+                || (node instanceof PlanNode.With with
+                        && with.tables().stream().anyMatch(PlanNode.CommonPlan::changes));
     }
 
     /// A plan with such an expression computes nothing ahead: what it sets or writes for one row may change the next.

@@ -14,6 +14,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.Subplan;
 import io.quorate.sql.plan.TableKeys;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -39,6 +40,15 @@ public final class PlanCompiler {
 
     /// How many nodes and expressions with side effects were met so far.
     private int effects;
+
+    /// How many of those only read or compute a common table.
+    private int commonTables;
+
+    /// The nodes that are read to their end, and could look ahead if the common tables below them have no side effects.
+    private final List<PlanNode> overCommonTables = new ArrayList<>(0);
+
+    /// The ids of the recursions around the current node. Their working tables are complete before they are read.
+    private final Set<Integer> workingTables = new HashSet<>();
 
     /// The nodes that may call a volatile routine, in or below them.
     private final Set<PlanNode> withRoutineCalls =
@@ -68,6 +78,9 @@ public final class PlanCompiler {
         PlanCompiler compiler = new PlanCompiler();
         roots.forEach(root -> compiler.node(root, Demands.Demand.ALL));
         compiler.generated(generated);
+        if (compiler.effects == compiler.commonTables) {
+            compiler.overCommonTables.forEach(compiler.batching::addLookaheadIfDrained);
+        }
         if (compiler.callsVolatileRoutine) {
             compiler.rowByRow.addAll(compiler.withRoutineCalls);
         }
@@ -101,22 +114,15 @@ public final class PlanCompiler {
     private void node(PlanNode node, Demands.Demand demand) {
         int effectsBefore = effects;
         int routineCallsBefore = routineCalls;
-        demands.forEachPart(node, demand, this::node);
+        parts(node, demand);
         if (node instanceof PlanNode.LockRows lock
                 && lock.batched()
                 && demand != Demands.Demand.UNKNOWN
                 && effects == effectsBefore) {
             batching.addLocksAhead(lock);
         }
-
-        if (BatchingRules.looksAhead(node, effects == effectsBefore)) {
-            batching.addLookahead(node);
-        }
-        PlanNode.Filter split = BatchingRules.splitScan(node);
-        if (split != null) {
-            batching.addSplitScan(node, split);
-        }
-        effects += BatchingRules.hasEffects(node) ? 1 : 0;
+        planLookahead(node, demand, effects == effectsBefore);
+        countEffects(node);
         switch (node) {
             case PlanNode.TableScan scan -> guard(scan.guard()).scalar(scan.filter());
             case PlanNode.Materialize shared -> guard(shared.guard());
@@ -164,6 +170,40 @@ public final class PlanCompiler {
         routineCalls += node instanceof PlanNode.CommonScan ? 1 : 0;
         if (routineCalls > routineCallsBefore) {
             withRoutineCalls.add(node);
+        }
+    }
+
+    private void parts(PlanNode node, Demands.Demand demand) {
+        if (node instanceof PlanNode.Recursive recursive) {
+            workingTables.add(recursive.id());
+            demands.forEachPart(node, demand, this::node);
+            workingTables.remove(recursive.id());
+        } else {
+            demands.forEachPart(node, demand, this::node);
+        }
+    }
+
+    private void planLookahead(PlanNode node, Demands.Demand demand, boolean isInputPure) {
+        if (BatchingRules.looksAhead(node, isInputPure)) {
+            batching.addLookahead(node);
+        } else if (demand == Demands.Demand.ALL && BatchingRules.looksAhead(node, true)) {
+            overCommonTables.add(node);
+        }
+        PlanNode.Filter split = BatchingRules.splitScan(node);
+        if (split != null) {
+            batching.addSplitScan(node, split);
+        }
+    }
+
+    private void countEffects(PlanNode node) {
+        if (BatchingRules.hasEffects(node)
+                && !(node instanceof PlanNode.CommonScan scan
+                        && workingTables.contains(scan.id()))) {
+            effects++;
+            commonTables +=
+                    node instanceof PlanNode.CommonScan || node instanceof PlanNode.Recursive
+                            ? 1
+                            : 0;
         }
     }
 

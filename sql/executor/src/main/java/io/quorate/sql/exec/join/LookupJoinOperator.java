@@ -41,8 +41,9 @@ public final class LookupJoinOperator implements Operator {
     private static final int BATCH_ROWS = 256;
 
     /// So many ranges are read together, if each has fewer rows than this.
-    private static final int RANGES_MAX = 64;
+    private static final int RANGES_MAX = 256;
 
+    private static final int FIRST_RANGES = 32;
     private static final int RANGE_ROWS = 64;
 
     /// Of the left rows of a batch, and of the keys that they lead to.
@@ -73,7 +74,7 @@ public final class LookupJoinOperator implements Operator {
     /// Whether results are only counted. The left row then stands for a pair.
     private boolean isSkipping;
 
-    private int ranges = RANGES_MAX / 2;
+    private int ranges = FIRST_RANGES;
     private int points = BATCH_ROWS;
 
     /// How many of the expected rows are still to come; 0 if unknown.

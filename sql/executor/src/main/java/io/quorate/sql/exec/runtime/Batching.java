@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// compiled, and shared by all its runs.
 public final class Batching {
     private final Set<PlanNode> locksAhead = Collections.newSetFromMap(new IdentityHashMap<>(0));
+
+    /// False for a node that looks ahead only if the whole result is read.
     private final IdentityHashMap<PlanNode, Boolean> lookingAhead = new IdentityHashMap<>(0);
+
     private final IdentityHashMap<PlanNode, PlanNode.Filter> splitScans = new IdentityHashMap<>(0);
     private final IdentityHashMap<PlanNode.Insert, Integer> sequenceColumns =
             new IdentityHashMap<>(0);
@@ -23,6 +26,15 @@ public final class Batching {
 
     public void addLookahead(PlanNode node) {
         lookingAhead.put(node, true);
+    }
+
+    /// For a node whose input may never end, as a recursion may: it looks ahead only if the caller reads the whole result.
+    public void addLookaheadIfDrained(PlanNode node) {
+        lookingAhead.put(node, false);
+    }
+
+    boolean looksAheadOnlyIfDrained(PlanNode node) {
+        return Boolean.FALSE.equals(lookingAhead.get(node));
     }
 
     public void addSequenceColumn(PlanNode.Insert node, int position) {

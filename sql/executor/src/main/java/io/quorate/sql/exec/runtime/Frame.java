@@ -103,7 +103,10 @@ public final class Frame {
 
     /// The input of a node, behind a [Lookahead] if the node can use one.
     public Operator lookingAhead(PlanNode node, Operator input) {
-        return run().batching().looksAhead(node) ? new Lookahead(input, this) : input;
+        Batching batching = run().batching();
+        return batching.looksAhead(node)
+                ? new Lookahead(input, this, batching.looksAheadOnlyIfDrained(node))
+                : input;
     }
 
     public Run run() {

@@ -18,6 +18,7 @@ public final class Lookahead implements Operator {
 
     private final Operator input;
     private final Frame frame;
+    private final boolean needsWholeResult;
     private final Deque<@Nullable Object[]> ahead = new ArrayDeque<>();
     private final IdentityHashMap<Evaluator[], Invocations> invocations = new IdentityHashMap<>(2);
     private @Nullable Object @Nullable [] current;
@@ -30,7 +31,9 @@ public final class Lookahead implements Operator {
 
     private long givenRows;
 
-    public Lookahead(Operator input, Frame frame) {
+    /// @param needsWholeResult see [Batching#addLookaheadIfDrained]
+    Lookahead(Operator input, Frame frame, boolean needsWholeResult) {
+        this.needsWholeResult = needsWholeResult;
         this.input = input;
         this.frame = frame;
     }
@@ -72,7 +75,7 @@ public final class Lookahead implements Operator {
     /// @param arguments without side effects
     @SuppressWarnings("ArrayEquals") // The same row, not an equal one.
     @Nullable Invocations invocationsOf(Evaluator[] arguments, @Nullable Object[] row) {
-        return row != current
+        return row != current || (needsWholeResult && frame.run().mayStopEarly())
                 ? null
                 : invocations.computeIfAbsent(
                         arguments, _ -> new Invocations(count -> upcoming(arguments, count)));
