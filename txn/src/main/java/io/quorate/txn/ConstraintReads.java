@@ -82,6 +82,18 @@ record ConstraintReads(
     }
 
     @Override
+    public Supplier<@Nullable ByteSlice> followWrites() {
+        return new Supplier<@Nullable ByteSlice>() {
+            private int position = parts.buffer().mark();
+
+            @Override
+            public @Nullable ByteSlice get() {
+                return position < parts.buffer().mark() ? parts.buffer().keyAt(position++) : null;
+            }
+        };
+    }
+
+    @Override
     public boolean withoutWaiting(Runnable work) {
         return parts.locks().withoutWaiting(work);
     }

@@ -200,6 +200,11 @@ public class AdaptedTransaction
     }
 
     @Override
+    public @Nullable Supplier<@Nullable ByteSlice> followWrites() {
+        return null;
+    }
+
+    @Override
     public @Nullable ByteSlice getNewest(ByteSlice key) {
         return get(key);
     }

@@ -2,12 +2,15 @@ package io.quorate.sql.plan;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.Coercion;
+import io.quorate.sql.type.SessionFormat;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -55,6 +58,24 @@ public final class TableKeys {
             return partitions == null ? List.of(referenced.table()) : partitions.tables();
         }
 
+        /// Converts referring values, in place, to the types of the index. False if one is outside the range of its type.
+        public boolean coerce(@Nullable Object[] values, SessionFormat format) {
+            try {
+                for (int i = 0; i < values.length; i++) {
+                    Object value = values[i];
+                    if (value != null && !coercions.get(i).isIdentity()) {
+                        values[i] = coercions.get(i).apply(value, format);
+                    }
+                }
+                return true;
+            } catch (QuorateException error) {
+                if (error.code() == ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE) {
+                    return false;
+                }
+                throw error;
+            }
+        }
+
         /// What counts a lookup of the values; null if no partition could have them.
         public @Nullable UsageCounter counterOf(@Nullable Object[] values) {
             return partitions == null
@@ -71,7 +92,7 @@ public final class TableKeys {
     /// A foreign key that refers to the table.
     ///
     /// @param table that has it
-    /// @param index over the referenced columns
+    /// @param reference leads from a row there to its key here
     /// @param referenced positions of the referenced columns here, in the order of the key
     /// @param positions of the referring columns there, in the order of the key
     /// @param coercions from each referenced column to the referring one
@@ -81,13 +102,18 @@ public final class TableKeys {
     public record Dependent(
             ForeignKeyDescriptor key,
             PlanNode.ChangedTable table,
-            IndexDescriptor index,
+            Reference reference,
             int[] referenced,
             int[] positions,
             List<Coercion> coercions,
             PlanNode rows,
             List<Scalar> defaults,
-            List<Scalar> domainChecks) {}
+            List<Scalar> domainChecks) {
+        /// The index over the referenced columns.
+        public IndexDescriptor index() {
+            return reference.index();
+        }
+    }
 
     public void fill(List<Reference> newReferences, List<Dependent> newDependents) {
         Check.that(!filled, "the keys of a table are filled in once");

@@ -200,7 +200,7 @@ final class ChangedTables {
         return new TableKeys.Dependent(
                 key,
                 of(table),
-                indexOf(key, referenced),
+                reference(table, new BoundTable.Reference(key, referenced, null)),
                 from,
                 to,
                 coercions,

@@ -25,6 +25,9 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -190,7 +193,8 @@ final class ReachedTables {
             Expr equal =
                     operators.infix(
                             "=",
-                            new Expr.ColumnRef(position, column.type()),
+                            comparable(
+                                    new Expr.ColumnRef(position, column.type()), referenced.type()),
                             new Expr.Correlated(i, referenced.type()),
                             0);
             // The referenced column's collation decides.
@@ -221,6 +225,14 @@ final class ReachedTables {
                                         partitionsOf(reference.table()))),
                         Exprs.and(conditions));
         return new BoundTable.Dependent(key, reference.table(), rows, defaults, domainChecks);
+    }
+
+    /// Casts a referring value if only one side is `character`, so that the key's type decides whether trailing spaces count.
+    private Expr comparable(Expr referring, SqlType keyType) {
+        return (referring.type().kind() == TypeKind.BPCHAR) == (keyType.kind() == TypeKind.BPCHAR)
+                ? referring
+                : new Coercer(binding)
+                        .to(referring, keyType.withTypmod(-1), CastContext.ASSIGNMENT, 0);
     }
 
     private static boolean setsDefaults(ForeignKeyDescriptor key) {

@@ -6,6 +6,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.Deferral;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
@@ -111,6 +112,31 @@ public final class ConstraintChecks {
 
         public Action action() {
             return newRow == null ? dependent.key().onDelete() : dependent.key().onUpdate();
+        }
+
+        /// The old values of the referenced columns, in the order of the foreign key.
+        public @Nullable Object[] values() {
+            return ConstraintChecks.values(oldRow, dependent.referenced());
+        }
+
+        /// The same in the order of the referenced index.
+        public @Nullable Object[] indexValues() {
+            return ConstraintChecks.values(
+                    oldRow, table.rows().table().positionsOf(dependent.index()));
+        }
+
+        /// The key that the old row had in the referenced index.
+        public ByteSlice key() {
+            return table.rows().prefix(dependent.index(), indexValues());
+        }
+
+        /// The lock that an action takes on the referring rows.
+        public RowLock lockFor(Action action) {
+            return switch (action) {
+                case NO_ACTION, RESTRICT -> RowLock.KEY_SHARE;
+                case CASCADE -> newRow == null ? RowLock.UPDATE : RowLock.NO_KEY_UPDATE;
+                case SET_NULL, SET_DEFAULT -> RowLock.NO_KEY_UPDATE;
+            };
         }
 
         /// What is done about other rows is done at once.
@@ -352,6 +378,14 @@ public final class ConstraintChecks {
             kept[position] = row[position];
         }
         return kept;
+    }
+
+    public static @Nullable Object[] values(@Nullable Object[] row, int[] positions) {
+        @Nullable Object[] values = new Object[positions.length];
+        for (int i = 0; i < positions.length; i++) {
+            values[i] = row[positions[i]];
+        }
+        return values;
     }
 
     private static boolean hasAll(@Nullable Object[] row, int[] positions) {

@@ -19,7 +19,6 @@ import io.quorate.sql.exec.constraint.ConstraintChecks.Pending;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Referring;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
-import io.quorate.sql.exec.runtime.Invocations;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.plan.ReferencedPartitions;
@@ -43,8 +42,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Runs queued [ConstraintChecks] for [AfterEvents]. A referential action runs when it is reached. Lookups of referenced rows
-/// and searches for duplicates are batched until a trigger could observe them.
+/// Runs queued [ConstraintChecks] for [AfterEvents]. A referential action runs when it is reached, on rows that [RemovedKeys]
+/// has read ahead. Lookups of referenced rows and searches for duplicates are batched until a trigger could observe them.
 ///
 /// A row may refer to another only while it holds a KEY SHARE lock on the key it refers by. A transaction that
 /// removes a key locks it for UPDATE, and then looks for rows that refer to it; the lock is refused as that of a
@@ -53,16 +52,14 @@ import org.jspecify.annotations.Nullable;
 final class ConstraintChecker {
     private static final int LOCK_BATCH_KEYS = 512;
 
-    /// How far into the queue the next keys of a foreign key are looked for.
+    /// How many upcoming checks are tried early.
     private static final int LOOKAHEAD_CHECKS = 2_048;
 
-    private final IdentityHashMap<TableKeys.Dependent, Invocations> searches =
-            new IdentityHashMap<>(0);
     private final Frame frame;
 
     // The checks that are expected and not reached yet.
     private final Deque<Referring> upcoming = new ArrayDeque<>(0);
-    private final Deque<Gone> gone = new ArrayDeque<>(0);
+    private final RemovedKeys gone;
 
     // The checks for the next flush.
     private final List<Referring> referring = new ArrayList<>();
@@ -73,6 +70,7 @@ final class ConstraintChecker {
 
     ConstraintChecker(Frame frame) {
         this.frame = frame;
+        gone = new RemovedKeys(frame);
     }
 
     /// Announces a check and locks its tables. Checks are reached in the order of these calls.
@@ -101,7 +99,6 @@ final class ConstraintChecker {
             }
             case Gone each -> {
                 Cancellation.check();
-                gone.remove();
                 // The search may wait, so an earlier violation is reported first.
                 boolean followsLookup = !referring.isEmpty() && each.action() == Action.NO_ACTION;
                 if (followsLookup
@@ -110,6 +107,7 @@ final class ConstraintChecker {
                     flush();
                 }
                 handle(each, each.action());
+                gone.removeFirst();
             }
             case Distinct each -> {
                 if (each.deferral().isDeferrable()) {
@@ -187,51 +185,65 @@ final class ConstraintChecker {
 
     private void handle(Gone change, Action action) {
         TableKeys.Dependent dependent = change.dependent();
-
-        ByteSlice key = keyOf(change);
+        ReferringRows.Group found = gone.rowsOfFirst();
         StatementAccess statement = frame.context().statement();
         if (!dependent.index().primary()) {
-            statement.lock(List.of(key), RowLock.UPDATE, WaitPolicy.WAIT);
+            statement.lock(List.of(change.key()), RowLock.UPDATE, WaitPolicy.WAIT);
         }
         if (action == Action.NO_ACTION) {
             frame.context().countIndexScans(change.table().rows().table(), dependent.index(), 1);
-            if (statement.get(key) != null) {
+            if (statement.get(change.key()) != null) {
                 // Another row of the same statement has the key now.
                 return;
             }
         }
-        @Nullable Object[] values = values(change.oldRow(), dependent.referenced());
-        Invocations series =
-                gone.isEmpty()
-                        ? null
-                        : searches.computeIfAbsent(
-                                dependent,
-                                _ -> new Invocations(count -> queuedKeys(dependent, count)));
-        Operator rows = frame.statement().invoke(values, series).operator(dependent.rows());
-        boolean stillReferring = false;
-        try (TargetRows targets =
-                TargetRows.read(rows, dependent.table(), lockFor(change, action), frame)) {
-            switch (action) {
-                case NO_ACTION, RESTRICT -> {
-                    if (!targets.rows().isEmpty()) {
-                        requireStillReferring(dependent, targets);
-                        throw stillReferenced(change);
-                    }
-                }
-                case CASCADE, SET_NULL, SET_DEFAULT ->
-                        stillReferring = followAsOwner(change, action, targets);
-            }
-        }
-        if (stillReferring) {
+        if (lockAndAct(change, action, found)) {
             handle(change, Action.NO_ACTION);
         }
     }
 
+    /// Returns whether a row has kept the old key.
+    ///
+    /// @param found null if the rows were not read ahead
+    private boolean lockAndAct(Gone change, Action action, ReferringRows.@Nullable Group found) {
+        RowLock mode = change.lockFor(action);
+        if (found != null
+                && (frame.context().statement().isOptimistic()
+                        || (found.lock != null && found.lock.covers(mode)))) {
+            return act(change, action, found.rows.values(), found.rows.isEmpty());
+        }
+        Operator rows =
+                found != null
+                        ? TargetRows.operator(found.rows.values())
+                        : frame.statement()
+                                .invoke(change.values())
+                                .operator(change.dependent().rows());
+        try (TargetRows targets = TargetRows.read(rows, change.dependent().table(), mode, frame)) {
+            return act(change, action, targets.rows(), targets.rows().isEmpty());
+        }
+    }
+
+    private boolean act(
+            Gone change, Action action, Iterable<@Nullable Object[]> rows, boolean isEmpty) {
+        return switch (action) {
+            case NO_ACTION, RESTRICT -> {
+                if (isEmpty) {
+                    yield false;
+                }
+                requireStillReferring(change.dependent(), rows.iterator().next());
+                throw stillReferenced(change);
+            }
+            // Statement triggers fire even without a row.
+            case CASCADE, SET_NULL, SET_DEFAULT ->
+                    (!isEmpty || Triggers.exist(change.dependent().table()))
+                            && followAsOwner(change, action, rows);
+        };
+    }
+
     /// KEY SHARE ignores updates. If the first row has left its parent since the snapshot, a stronger lock reports that conflict.
-    private void requireStillReferring(TableKeys.Dependent dependent, TargetRows targets) {
+    private void requireStillReferring(TableKeys.Dependent dependent, @Nullable Object[] row) {
         StatementAccess statement = frame.run().latest();
-        @Nullable Object[] row = targets.rows().iterator().next();
-        ByteSlice key = targets.keyOf(row);
+        ByteSlice key = TargetRows.keyAt(row, TargetRows.keySlotOf(dependent.table()));
         if (statement.isOptimistic()) {
             statement.constraints().requireUnchanged(key);
             return;
@@ -247,49 +259,9 @@ final class ConstraintChecker {
         }
     }
 
-    /// The next keys whose referring rows will be searched for through one foreign key.
-    @SuppressWarnings("ReferenceEquality") // Tables refer to each other in circles.
-    private List<@Nullable Object[]> queuedKeys(TableKeys.Dependent dependent, int count) {
-        List<@Nullable Object[]> keys = new ArrayList<>();
-        int seen = 0;
-        for (Gone queued : gone) {
-            if (keys.size() == count || ++seen > LOOKAHEAD_CHECKS) {
-                break;
-            }
-            if (queued.dependent() == dependent) {
-                keys.add(values(queued.oldRow(), dependent.referenced()));
-            }
-        }
-        return keys;
-    }
-
-    /// The lock that an action takes on the referring rows.
-    private static RowLock lockFor(Gone change, Action action) {
-        return switch (action) {
-            case NO_ACTION, RESTRICT -> RowLock.KEY_SHARE;
-            case CASCADE -> change.newRow() == null ? RowLock.UPDATE : RowLock.NO_KEY_UPDATE;
-            case SET_NULL, SET_DEFAULT -> RowLock.NO_KEY_UPDATE;
-        };
-    }
-
-    /// The key of the referenced index that the old row had.
-    private static ByteSlice keyOf(Gone change) {
-        TableRows rows = change.table().rows();
-        TableDescriptor table = rows.table();
-        int[] positions = table.positionsOf(change.dependent().index());
-        return rows.prefix(change.dependent().index(), values(change.oldRow(), positions));
-    }
-
-    private static @Nullable Object[] values(@Nullable Object[] row, int[] positions) {
-        @Nullable Object[] values = new Object[positions.length];
-        for (int i = 0; i < positions.length; i++) {
-            values[i] = row[positions[i]];
-        }
-        return values;
-    }
-
     /// The referring table's BEFORE triggers, defaults and checks need no privileges of the role that caused the action.
-    private boolean followAsOwner(Gone change, Action action, TargetRows targets) {
+    private boolean followAsOwner(
+            Gone change, Action action, Iterable<@Nullable Object[]> targets) {
         return frame.call() instanceof TriggerHost host
                 ? host.runReferentialAction(
                         change.dependent().table().rows().table().oid(),
@@ -298,7 +270,7 @@ final class ConstraintChecker {
     }
 
     /// Returns whether a row kept the old key: as its default, by rounding, in a generated column, or by a trigger.
-    private boolean follow(Gone change, Action action, TargetRows targets) {
+    private boolean follow(Gone change, Action action, Iterable<@Nullable Object[]> targets) {
         boolean stillReferring = false;
         TableKeys.Dependent dependent = change.dependent();
         TableWriter writer = TableWriter.ofAction(dependent.table(), frame);
@@ -309,9 +281,9 @@ final class ConstraintChecker {
             triggers.assigns(dependent.positions());
             triggers.begin(deletes ? Event.DELETE : Event.UPDATE);
         }
-        for (@Nullable Object[] target : targets.rows()) {
+        for (@Nullable Object[] target : targets) {
             Cancellation.step();
-            ByteSlice key = targets.keyOf(target);
+            ByteSlice key = TargetRows.keyAt(target, width);
             @Nullable Object[] oldRow = java.util.Arrays.copyOf(target, width);
             if (deletes) {
                 if (triggers == null) {
@@ -407,16 +379,9 @@ final class ConstraintChecker {
     /// Counts a lookup and returns its key. Null if a value is outside the range of the key's type, or of all partitions.
     private @Nullable ByteSlice keyOf(Referring row) {
         TableKeys.Reference reference = row.reference();
-        @Nullable Object[] values = values(row.row(), reference.positions());
-        for (int i = 0; i < values.length; i++) {
-            try {
-                values[i] = coerced(reference.coercions().get(i), values[i]);
-            } catch (QuorateException error) {
-                if (error.code() == ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE) {
-                    return null;
-                }
-                throw error;
-            }
+        @Nullable Object[] values = ConstraintChecks.values(row.row(), reference.positions());
+        if (!reference.coerce(values, frame.context().call().format())) {
+            return null;
         }
         UsageCounter counter = reference.counterOf(values);
         if (counter != null) {
@@ -475,7 +440,9 @@ final class ConstraintChecker {
                 Distinct next = distinct.remove();
                 TableRows rows = next.table().rows();
                 int[] positions = rows.table().positionsOf(next.index());
-                wanted.putIfAbsent(rows.prefix(next.index(), values(next.row(), positions)), next);
+                wanted.putIfAbsent(
+                        rows.prefix(next.index(), ConstraintChecks.values(next.row(), positions)),
+                        next);
             }
             frame.run().latest().constraints().runCheck(() -> requireDistinct(wanted));
         }
@@ -484,6 +451,9 @@ final class ConstraintChecker {
     private void requireDistinct(Map<ByteSlice, Distinct> wanted) {
         StatementAccess statement = frame.context().statement();
         Cancellation.check();
+        if (wanted.size() > 1) {
+            statement.prefetch(wanted.keySet().stream().sorted().map(KeyRange::prefix).toList(), 2);
+        }
         wanted.forEach((key, each) -> {
             List<ByteSlice> entries = firstTwo(KeyRange.prefix(key), statement);
             if (!entries.isEmpty()) {
@@ -493,6 +463,7 @@ final class ConstraintChecker {
                 throw duplicate(each);
             }
         });
+        statement.dropPrefetched();
         // Last, because the transaction awaited above may check the same values.
         statement.lock(List.copyOf(wanted.keySet()), RowLock.UPDATE, WaitPolicy.WAIT);
     }

@@ -274,7 +274,7 @@ final class TargetRows implements AutoCloseable {
     }
 
     /// The key follows the table's columns.
-    private static int keySlotOf(PlanNode.ChangedTable table) {
+    static int keySlotOf(PlanNode.ChangedTable table) {
         return table.rows().table().columns().size();
     }
 
@@ -283,7 +283,7 @@ final class TargetRows implements AutoCloseable {
     }
 
     /// Reads rows from the first.
-    static Operator operator(HeldRows rows) {
+    static Operator operator(Iterable<@Nullable Object[]> rows) {
         Iterator<@Nullable Object[]> rest = rows.iterator();
         return new Operator() {
             @Override

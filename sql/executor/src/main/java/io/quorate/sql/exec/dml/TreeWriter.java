@@ -205,7 +205,8 @@ final class TreeWriter implements TableWriter {
         return writerOf(member).arbiters(indexes, key, indexed(member, row));
     }
 
-    private static @Nullable Object[] stored(Member member, @Nullable Object[] row) {
+    /// The row with the member's columns.
+    static @Nullable Object[] stored(Member member, @Nullable Object[] row) {
         @Nullable Object[] stored = new Object[member.slots().size()];
         for (int i = 0; i < stored.length; i++) {
             int slot = member.slots().get(i);

@@ -7,7 +7,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A series of invocations of one plan: a correlated subquery's for each row, or a foreign key's for each removed key.
+/// A series of invocations of one plan: that of a correlated subquery or lateral join, for each row.
 /// It tells the plan's scans which arguments will probably come next, so that they can fetch for many at once.
 public final class Invocations {
     private final IntFunction<List<@Nullable Object[]>> upcoming;

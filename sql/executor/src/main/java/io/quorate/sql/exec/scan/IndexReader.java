@@ -2,10 +2,12 @@ package io.quorate.sql.exec.scan;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.exec.postings.PostingScan;
 import io.quorate.sql.exec.postings.TermSearches;
+import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.inverted.TermQuery;
 import io.quorate.sql.inverted.TermSearch;
@@ -17,8 +19,11 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +92,31 @@ public final class IndexReader {
             }
             case UNION, TERMS -> startSearch(row, expectedRows);
         }
+    }
+
+    /// Begins to read the keys or ranges of several invocations, each once. Two ranges must be the same or disjoint.
+    void startAll(List<Frame> invocations) {
+        close();
+        batchRows = BATCH_ROWS_MAX;
+        wantedRows = 0;
+        if (access.isPoint()) {
+            SortedSet<ByteSlice> keys = new TreeSet<>();
+            for (Frame each : invocations) {
+                Cancellation.step();
+                keys.addAll(KeyRanges.points(rows, access, each, Evaluator.NO_ROW));
+            }
+            frame.context().countIndexScans(rows.table(), access.index(), keys.size());
+            points = keys.iterator();
+            return;
+        }
+        SortedSet<KeyRange> ranges = new TreeSet<>(Comparator.comparing(KeyRange::start));
+        for (Frame each : invocations) {
+            Cancellation.step();
+            ranges.addAll(KeyRanges.ranges(rows, access, access.index(), each, Evaluator.NO_ROW));
+        }
+        ScanCounts.ofRanges(rows, access, access.index(), ranges.size(), frame);
+        cursor =
+                RangeCursor.of(statement, access.index(), List.copyOf(ranges), access.reverse(), 0);
     }
 
     private void startSearch(@Nullable Object[] row, int expectedRows) {

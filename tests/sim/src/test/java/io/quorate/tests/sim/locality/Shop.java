@@ -131,6 +131,16 @@ final class Shop implements AutoCloseable {
         return client.env().metrics().counter(metric).sum();
     }
 
+    /// The reads and commands that the regions of all nodes have served.
+    long regionRequests() {
+        return Cluster.NODES.stream()
+                .map(node -> cluster.node(node).env().metrics())
+                .mapToLong(metrics ->
+                        metrics.counter("quorate_region_reads_total").sum()
+                                + metrics.counter("quorate_region_commands_total").sum())
+                .sum();
+    }
+
     /// A session on the client's node.
     <T> T converse(Function<SqlConversation, T> work) {
         Connection connection = connect(gateway());
