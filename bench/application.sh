@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# An application's rows and statements: one client on the leading node of three processes, against PostgreSQL with two
+# An application's rows and statements on three processes, against PostgreSQL with two
 # synchronous standbys. Prints Markdown, with progress on stderr, and fails if the two answer differently.
 # The resting system is paused with SIGSTOP, also one at NODE_PORTS or PG_PORTS.
 #
@@ -7,7 +7,7 @@
 #   bench/application.sh load     only loads the tables, into the servers at NODE_PORTS and PG_PORTS
 #   bench/application.sh print    prints statements of each kind, with literals
 #
-# PARTS lists what to measure, by default `statements`, which takes:
+# PARTS lists what to measure, by default `statements`: one client's ORM statements on the leading node. It takes:
 #   KINDS                 names from bench/application/*.sql, by default all
 #   MODES                 literals (the simple protocol), jdbc (pgjdbc's prepared statements), by default both
 #   EARLY_SECONDS=45      the load that Quorate has had since its restart when the first measurement begins,
@@ -19,11 +19,17 @@
 #   LOCALE=en_US.UTF-8    compares with a second database of the cluster instead of PostgreSQL, statement by statement.
 #                         It has this locale (en-US for the provider ICU), and loading replaces DATABASE_locale
 #
+# The part `work` times queues, migrations, procedures and more, through nodes that do not lead; about seven minutes:
+#   KINDS                 names of files in bench/application/work, without .sql, by default all
+#   TURN_SECONDS=3        how long Quorate runs a kind in a round; with 0, once
+#   ROUNDS=4              after one that warms up
+#   SEED=1                as above
+#
 # The part `large` times the first GROUP BY after updates all over a table, and pg_dump of it:
 #   ROWS=10000000         a multiple of 100,000
 #   ROUNDS=3
 #
-# Both take:
+# All take:
 #   POSTGRES=yes          or no, for Quorate alone
 #   QUORATE=COMMAND       the build to measure
 #   NODE_PORTS="1 2 3"    uses these running Quorate nodes, in the order of their ids, without a restart, and
@@ -47,7 +53,7 @@ running=${NODE_PORTS:-}
 parts=${PARTS:-statements}
 rows=${ROWS:-10000000}
 rounds=${ROUNDS:-3}
-for part in $parts; do [[ $part =~ ^(statements|large)$ ]] || refuse "PARTS takes statements and large"; done
+for part in $parts; do [[ $part =~ ^(statements|work|large)$ ]] || refuse "PARTS takes statements, work and large"; done
 [[ $rows =~ ^[1-9][0-9]*00000$ && $rounds =~ ^[1-9][0-9]*$ ]] || refuse "ROWS is a multiple of 100000, and ROUNDS at least 1"
 [[ $# -le 1 && $action =~ ^(measure|load|print)$ ]] || refuse "the argument is load or print; the head of this file lists the variables"
 [[ $postgres =~ ^(yes|no)$ && $load =~ ^(yes|no)$ ]] || refuse "POSTGRES and LOAD are yes or no"
@@ -70,14 +76,23 @@ if [ ! -d "$classes" ]; then
   mkdir -p "${classes%/*}"
   mv "$work/classes" "$classes"
 fi
-client() { # step; without C2, which would compete with the servers for CPU
+client() { # class step folder; without C2, which would compete with the servers for CPU
   "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn64m -Duser.timezone=UTC -Dstdout.encoding=UTF-8 \
-    -cp "$classes:$pgjdbc" Application "$1" bench/application
+    -cp "$classes:$pgjdbc" "$@"
+}
+statements_client() { client Application "$1" bench/application; }
+work_client() { client Work "$1" bench/application/work; }
+
+print_parts() {
+  local part
+  for part in $parts; do
+    if [ "$part" = large ]; then echo "$large_query;"; else "${part}_client" print; fi
+  done
 }
 
-if [ "$action" = print ]; then client print; exit; fi
+if [ "$action" = print ]; then print_parts; exit; fi
 if [ -z "$running" ]; then
-  client print >/dev/null # checks the variables before any server starts
+  print_parts >/dev/null # checks the variables before any server starts
   start_quorate
   export NODE_PORTS="$q_port $((q_port + 1)) $((q_port + 2))"
 fi
@@ -88,11 +103,13 @@ elif [ -z "${PG_PORTS:-}" ]; then
   export PG_PORTS="$pg_port $((pg_port + 1)) $((pg_port + 2))"
 fi
 
-load_statements() { client load; }
+load_statements() { statements_client load; }
 measure_statements() {
   if [ -z "$running" ]; then restart_quorate; fi
-  client statements
+  statements_client statements
 }
+load_work() { work_client load; }
+measure_work() { work_client measure; }
 
 for part in $parts; do
   if [ "$load" = yes ]; then

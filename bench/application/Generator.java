@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 /// - `pick a*9 b`: a weighted choice.
 /// - A name given by `as`.
 ///
-/// Steps: `uuid`, `time` (from minutes), `plus N`, `format PATTERN`, `as NAME`, and lastly
+/// Steps: `uuid`, `time` (from minutes), `plus N`, `div N`, `format PATTERN`, `as NAME`, and lastly
 /// `inline`, which makes the value part of the statement's text in both modes.
 final class Generator {
     private static final Pattern LIST = Pattern.compile("\\$\\[(\\d+) (\\d+) (.*?)]\\$");
@@ -47,7 +47,11 @@ final class Generator {
     }
 
     List<Sql> statements(Workload.Kind kind) {
-        return kind.templates().stream().map(this::fill).toList();
+        return fillAll(kind.templates());
+    }
+
+    List<Sql> fillAll(List<String> templates) {
+        return templates.stream().map(this::fill).toList();
     }
 
     private Sql fill(String template) {
@@ -75,6 +79,7 @@ final class Generator {
                 case "uuid" -> value = uuid(((Number) value).longValue());
                 case "time" -> value = EPOCH.plusMinutes(((Number) value).longValue());
                 case "plus" -> value = ((Number) value).longValue() + Long.parseLong(words[1]);
+                case "div" -> value = ((Number) value).longValue() / Long.parseLong(words[1]);
                 case "format" -> value = String.format(Locale.ROOT, words[1], value);
                 case "as" -> named.put(words[1], value);
                 case "inline" -> {

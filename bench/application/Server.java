@@ -15,17 +15,20 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.postgresql.PGConnection;
 
-/// Quorate or PostgreSQL on 127.0.0.1, with a client for each mode.
+/// Quorate or PostgreSQL on 127.0.0.1, with its clients.
 final class Server implements AutoCloseable {
     private static final int COPY_ROWS = 5000;
 
     /// Executions of queries and DML, and how often they were planned.
     record Planning(long calls, long plans) {}
 
+    private record SessionKey(String port, String schema, int number) {}
+
     private final List<String> ports;
     private final String database;
     private final Connection control;
     private final Map<Client.Mode, Client> clients = new EnumMap<>(Client.Mode.class);
+    private final Map<SessionKey, Client> sessions = new HashMap<>();
     private String port;
 
     /// Takes the ports in the order of the nodes' ids.
@@ -33,7 +36,7 @@ final class Server implements AutoCloseable {
         this.ports = ports;
         this.database = database;
         port = ports.getFirst();
-        control = connect(Client.Mode.LITERALS);
+        control = connect(port, Client.Mode.LITERALS);
     }
 
     void load(Workload workload) throws SQLException, IOException {
@@ -64,16 +67,39 @@ final class Server implements AutoCloseable {
     Client client(Client.Mode mode) throws SQLException {
         Client client = clients.get(mode);
         if (client == null) {
-            client = new Client(connect(mode), mode);
+            client = new Client(connect(port, mode), mode);
             clients.put(mode, client);
+        }
+        return client;
+    }
+
+    /// Returns one of the numbered clients of a schema on a node. It sends literals, and stays connected.
+    Client session(String port, String schema, int number) throws SQLException {
+        var key = new SessionKey(port, schema, number);
+        Client client = sessions.get(key);
+        if (client == null) {
+            Connection connection = connect(port, Client.Mode.LITERALS);
+            connection.setSchema(schema);
+            client = new Client(connection, Client.Mode.LITERALS);
+            sessions.put(key, client);
         }
         return client;
     }
 
     /// Moves the clients to the node that leads most regions of the tables, and returns its port.
     String followLeader(Collection<String> tables) throws SQLException {
+        String leading = portsByRegionsLed(tables).getLast();
+        if (!leading.equals(port)) {
+            closeClients();
+            port = leading;
+        }
+        return port;
+    }
+
+    /// Returns the ports, first that of the node that leads the fewest regions of the tables.
+    List<String> portsByRegionsLed(Collection<String> tables) throws SQLException {
         if (ports.size() == 1) {
-            return port;
+            return ports;
         }
         Map<String, Integer> leaders = new HashMap<>();
         for (String table : tables) {
@@ -85,16 +111,11 @@ final class Server implements AutoCloseable {
                 }
             }
         }
-        String leading =
-                Collections.max(
-                        ports,
+        return ports.reversed().stream()
+                .sorted(
                         Comparator.comparingInt(each ->
-                                Collections.frequency(leaders.values(), ports.indexOf(each) + 1)));
-        if (!leading.equals(port)) {
-            closeClients();
-            port = leading;
-        }
-        return port;
+                                Collections.frequency(leaders.values(), ports.indexOf(each) + 1)))
+                .toList();
     }
 
     void resetPlanning() throws SQLException {
@@ -120,7 +141,7 @@ final class Server implements AutoCloseable {
         }
     }
 
-    private Connection connect(Client.Mode mode) throws SQLException {
+    private Connection connect(String port, Client.Mode mode) throws SQLException {
         return DriverManager.getConnection(
                 "jdbc:postgresql://127.0.0.1:"
                         + port
@@ -140,6 +161,9 @@ final class Server implements AutoCloseable {
     @Override
     public void close() throws SQLException {
         closeClients();
+        for (Client session : sessions.values()) {
+            session.close();
+        }
         control.close();
     }
 }

@@ -13,19 +13,23 @@ record Settings(
     static Settings read(Workload workload) {
         List<Workload.Kind> kinds = words("KINDS").stream().map(workload::kind).toList();
         List<Client.Mode> modes = words("MODES").stream().map(Settings::mode).toList();
+        return new Settings(
+                kinds.isEmpty() ? workload.kinds() : kinds,
+                modes.isEmpty() ? List.of(Client.Mode.values()) : modes,
+                readSeed(),
+                number("PASSES", 0, 0),
+                number("EARLY_SECONDS", 45, 0),
+                number("WARM_SECONDS", 200, 0),
+                number("MEASURE_SECONDS", 30, 1));
+    }
+
+    static int readSeed() {
         // A second run on the same tables must not insert the same keys.
         int seed =
                 text("LOAD", "yes").equals("yes")
                         ? 1
                         : (int) (System.currentTimeMillis() % Integer.MAX_VALUE);
-        return new Settings(
-                kinds.isEmpty() ? workload.kinds() : kinds,
-                modes.isEmpty() ? List.of(Client.Mode.values()) : modes,
-                number("SEED", seed, 0),
-                number("PASSES", 0, 0),
-                number("EARLY_SECONDS", 45, 0),
-                number("WARM_SECONDS", 200, 0),
-                number("MEASURE_SECONDS", 30, 1));
+        return number("SEED", seed, 0);
     }
 
     static String text(String name, String otherwise) {

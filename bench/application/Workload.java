@@ -1,5 +1,4 @@
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,16 +19,18 @@ record Workload(List<String> setup, Map<String, Table> tables, List<Kind> kinds)
 
     /// Reads the files, and divides each table's row count by `shrink`.
     static Workload read(Path folder, int shrink) throws IOException {
-        var workload = new Workload(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>());
+        Workload workload = empty();
         for (String file : List.of("shop.sql", "helpdesk.sql")) {
-            String[] sections =
-                    Files.readString(folder.resolve(file))
-                            .split("\n-- (?=setup\n|rows |read |write )");
-            for (int i = 1; i < sections.length; i++) {
-                workload.add(sections[i], shrink);
+            for (Section section :
+                    Section.read(folder.resolve(file), "setup\n|rows |read |write ")) {
+                workload.add(section, shrink);
             }
         }
         return workload;
+    }
+
+    static Workload empty() {
+        return new Workload(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>());
     }
 
     Kind kind(String name) {
@@ -44,21 +45,18 @@ record Workload(List<String> setup, Map<String, Table> tables, List<Kind> kinds)
                                         + name));
     }
 
-    private void add(String section, int shrink) {
-        String[] parts = section.split("\n", 2);
-        String[] head = parts[0].split(" ");
-        String body = parts[1].replaceAll("(?m)^--.*", "").replaceAll("\\s+", " ").strip();
-        List<String> statements = List.of(body.split("; ?"));
-        switch (head[0]) {
-            case "setup" -> setup.addAll(statements);
-            case "rows" ->
-                    tables.put(
-                            head[1],
-                            new Table(
-                                    head[1],
-                                    Math.ceilDiv(Integer.parseInt(head[2]), shrink),
-                                    body));
-            default -> kinds.add(new Kind(head[1], head[0].equals("write"), statements));
+    void add(Section section, int shrink) {
+        List<String> heading = section.heading();
+        switch (section.type()) {
+            case "setup" -> setup.addAll(section.statements());
+            case "rows" -> {
+                int rows = Math.ceilDiv(Integer.parseInt(heading.get(2)), shrink);
+                tables.put(heading.get(1), new Table(heading.get(1), rows, section.body()));
+            }
+            default -> {
+                boolean writes = section.type().equals("write");
+                kinds.add(new Kind(heading.get(1), writes, section.statements()));
+            }
         }
     }
 }

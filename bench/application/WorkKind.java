@@ -1,0 +1,89 @@
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// A kind of the part `work`, read from its file. Besides `setup` and `rows` of [Workload], a file has these sections:
+///
+/// - `-- prepare`: statements before each run, which are not timed. It is optional.
+/// - `-- run REPEATS CLIENTS`: a run executes these statements so many times, shared among the clients. A third word
+///   `apart` leaves the kind out of the mean.
+/// - `-- check`: statements that return the final contents.
+record WorkKind(
+        String name, Workload workload, List<String> prepare, Section run, List<String> check) {
+    /// The statements of one run.
+    record Run(List<Sql> prepare, List<List<Sql>> repeats) {}
+
+    /// Reads the kinds with these names, or all if there are no names.
+    static List<WorkKind> read(Path folder, List<String> names) throws IOException {
+        List<String> all;
+        try (Stream<Path> files = Files.list(folder)) {
+            all =
+                    files.map(file -> file.getFileName().toString())
+                            .filter(file -> file.endsWith(".sql"))
+                            .map(file -> file.replace(".sql", ""))
+                            .sorted()
+                            .toList();
+        }
+        List<WorkKind> kinds = new ArrayList<>();
+        for (String name : names.isEmpty() ? all : names) {
+            if (!all.contains(name)) {
+                throw new IllegalArgumentException("KINDS takes " + all + ", not " + name);
+            }
+            kinds.add(parse(name, folder.resolve(name + ".sql")));
+        }
+        return kinds;
+    }
+
+    String schema() {
+        return "work_" + name;
+    }
+
+    List<String> tables() {
+        return workload.tables().keySet().stream().map(table -> schema() + "." + table).toList();
+    }
+
+    int repeats() {
+        return Integer.parseInt(run.heading().get(1));
+    }
+
+    int clients() {
+        return Integer.parseInt(run.heading().get(2));
+    }
+
+    boolean isApart() {
+        return run.heading().contains("apart");
+    }
+
+    Run generate(long seed) {
+        var generator = new Generator(workload, seed);
+        List<String> templates = run.statements();
+        return new Run(
+                generator.fillAll(prepare),
+                Stream.generate(() -> generator.fillAll(templates)).limit(repeats()).toList());
+    }
+
+    private static WorkKind parse(String name, Path file) throws IOException {
+        Workload workload = Workload.empty();
+        workload.setup().add("DROP SCHEMA IF EXISTS work_" + name + " CASCADE");
+        workload.setup().add("CREATE SCHEMA work_" + name);
+        workload.setup().add("SET search_path = work_" + name);
+        List<String> prepare = List.of();
+        List<String> check = List.of();
+        Section run = null;
+        for (Section section : Section.read(file, "setup\n|rows |prepare\n|run \\d+ \\d|check\n")) {
+            switch (section.type()) {
+                case "prepare" -> prepare = section.statements();
+                case "run" -> run = section;
+                case "check" -> check = section.statements();
+                default -> workload.add(section, 1);
+            }
+        }
+        if (run == null || check.isEmpty()) {
+            throw new IllegalArgumentException(file + " needs the sections run and check");
+        }
+        return new WorkKind(name, workload, prepare, run, check);
+    }
+}
