@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -216,6 +217,8 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     }
 
     private void startStreaming() {
+        // RocksDB keeps unused counters for each thread, which cost a tenth of a step.
+        engine.db().setPerfLevel(PerfLevel.DISABLE);
         if (streaming == null) {
             // An iterator copies its options, so the first one keeps its own.
             options.setFillCache(false).setReadaheadSize(READAHEAD_BYTES);

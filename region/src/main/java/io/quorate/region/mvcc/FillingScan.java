@@ -1,6 +1,7 @@
 package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RowPrograms;
@@ -36,7 +37,7 @@ final class FillingScan {
     private boolean isInTime = true;
     private int work;
 
-    /// @param scan of the range, at `read`
+    /// @param scan at `read`, of a range that contains this one; it has not passed the start
     FillingScan(
             RangeScan scan,
             KeyRange range,
@@ -56,8 +57,8 @@ final class FillingScan {
     ///
     /// @param outdated of the entry that the new ones replace; null if there is none
     ProgramFeed.Fed feed(int keysMax, RowPrograms.@Nullable Memo outdated) {
-        scan.begin();
-        ByteSlice at = scan.hasNext() ? range.start() : null;
+        scan.advanceTo(range.start());
+        ByteSlice at = scan.nextKeyIn(range) == null ? null : range.start();
         while (at != null) {
             at = feedEntry(at, Math.min(keysMax, ENTRY_KEYS_MAX), outdated);
             if (!wantsMore || !isInTime || work >= keysMax || !run.flush()) {
@@ -86,11 +87,12 @@ final class FillingScan {
         List<ByteSlice> rowKeys = new ArrayList<>();
         Timestamp newest = Timestamp.ZERO;
         ByteSlice key;
+        ByteSlice following = Check.present(scan.nextKeyIn(range), "an entry has a key");
         int keys = 0;
         int newerKeys = 0;
         long bytes = 0;
         do {
-            key = scan.nextKey();
+            key = following;
             ByteSlice value = scan.visit(key);
             if (scan.newestOfKey()
                     .isAfter(read)) { // An old snapshot must not replace an entry by a much staler
@@ -112,13 +114,14 @@ final class FillingScan {
             if (++keys % KEYS_PER_PAUSE == 0) {
                 isInTime = hasTime.getAsBoolean();
             }
-        } while (keys < keysMax && bytes < ENTRY_BYTES_MAX && wantsMore && scan.hasNext());
+            following = scan.nextKeyIn(range);
+        } while (keys < keysMax && bytes < ENTRY_BYTES_MAX && wantsMore && following != null);
         if (keys < KEYS_PER_PAUSE && bytes >= ENTRY_BYTES_MAX) {
             isInTime = hasTime.getAsBoolean();
         }
         int cost = keys + (int) (bytes / ProgramFeed.BYTES_PER_KEY);
         work += cost;
-        ByteSlice next = wantsMore && !scan.hasNext() ? null : key.successor();
+        ByteSlice next = wantsMore && following == null ? null : key.successor();
         if (caches && fill.isWorth(cost)) {
             RowPrograms.Memo memo = outdated == null ? run.memo(null) : run.memoReplacing(outdated);
             if (memo != null) {

@@ -22,19 +22,25 @@ public final class ProgramFeed {
     static final long BYTES_PER_KEY = 1_024;
 
     private final SkippingSnapshot snapshot;
+    private final KeyRange range;
     private final ReadView view;
     private final RowPrograms.Run run;
     private final BooleanSupplier hasTime;
     private final ReplicaCache.Fill fill;
     private boolean wantsMore = true;
 
+    /// Opened for the first part that the cache cannot serve, and kept for the others: a new one would seek and read ahead again.
+    private @Nullable RangeScan stored;
+
     private ProgramFeed(
             SkippingSnapshot snapshot,
+            KeyRange range,
             ReadView view,
             RowPrograms.Run run,
             BooleanSupplier hasTime,
             ReplicaCache.Fill fill) {
         this.snapshot = snapshot;
+        this.range = range;
         this.view = view;
         this.run = run;
         this.hasTime = hasTime;
@@ -61,10 +67,17 @@ public final class ProgramFeed {
             RowPrograms.Run run,
             BooleanSupplier hasTime,
             ReplicaCache.Fill fill) {
-        return new ProgramFeed(snapshot, view, run, hasTime, fill).feed(range, keysMax);
+        ProgramFeed feed = new ProgramFeed(snapshot, range, view, run, hasTime, fill);
+        try {
+            return feed.feed(keysMax);
+        } finally {
+            if (feed.stored != null) {
+                feed.stored.close();
+            }
+        }
     }
 
-    private Fed feed(KeyRange range, int keysMax) {
+    private Fed feed(int keysMax) {
         int work = 0;
         ByteSlice at = range.start();
         do {
@@ -164,12 +177,16 @@ public final class ProgramFeed {
 
     /// @param replaced the cached range that contains the part; null if there is none
     private Fed scan(KeyRange part, int keysMax, @Nullable CachedRange replaced) {
-        try (RangeScan scan = RangeScan.forwards(snapshot, part, view)) {
-            return view.committed().isEmpty()
-                    ? new FillingScan(scan, part, view.read(), run, hasTime, fill)
-                            .feed(keysMax, replaced == null ? null : replaced.memo())
-                    : new OverlaidScan(snapshot, part, view, scan).feed(keysMax, run, hasTime);
+        if (!view.committed().isEmpty()) {
+            try (RangeScan scan = RangeScan.over(snapshot, part, view)) {
+                return new OverlaidScan(snapshot, part, view, scan).feed(keysMax, run, hasTime);
+            }
         }
+        if (stored == null) {
+            stored = RangeScan.over(snapshot, range, view);
+        }
+        return new FillingScan(stored, part, view.read(), run, hasTime, fill)
+                .feed(keysMax, replaced == null ? null : replaced.memo());
     }
 
     /// Where it goes on after a part of the range; null at its end.

@@ -40,6 +40,9 @@ public final class RangeScan implements AutoCloseable {
     /// The keys with decided locks that are not visited yet, in the scan's direction.
     private final ArrayDeque<ByteSlice> decidedKeys;
 
+    /// Whether [#advanceTo] was called.
+    private boolean isPositioned;
+
     /// Opened by the first [#front].
     private @Nullable SkippingCursor frontLocks;
 
@@ -83,13 +86,8 @@ public final class RangeScan implements AutoCloseable {
         }
     }
 
-    /// For [#front] of ranges within this one. Close it.
+    /// For reading parts of the range in ascending order, by [#front] or key by key. Close it.
     static RangeScan over(SkippingSnapshot snapshot, KeyRange range, ReadView view) {
-        return new RangeScan(snapshot, range, view.opaque(), false);
-    }
-
-    /// For reading key by key. Close it.
-    static RangeScan forwards(SkippingSnapshot snapshot, KeyRange range, ReadView view) {
         return new RangeScan(snapshot, range, view.opaque(), false);
     }
 
@@ -107,16 +105,33 @@ public final class RangeScan implements AutoCloseable {
         writes.close();
     }
 
-    void begin() {
-        writes.begin();
+    /// Moves forwards to the first key from `start` on. It needs no seek if the last part ended there.
+    void advanceTo(ByteSlice start) {
+        if (!isPositioned || isBefore(writes, start)) {
+            writes.beginAt(start);
+            isPositioned = true;
+        }
+        while (!decidedKeys.isEmpty() && decidedKeys.getFirst().compareTo(start) < 0) {
+            decidedKeys.removeFirst();
+        }
     }
 
-    boolean hasNext() {
+    /// The key to [visit][#visit] next; null at the end of the part.
+    @Nullable ByteSlice nextKeyIn(KeyRange part) {
+        if (!hasNext()) {
+            return null;
+        }
+        ByteSlice key = nextKey();
+        ByteSlice end = part.end();
+        return end == null || key.compareTo(end) < 0 ? key : null;
+    }
+
+    private boolean hasNext() {
         return writes.valid() || !decidedKeys.isEmpty();
     }
 
     /// The key to [visit][#visit] next.
-    ByteSlice nextKey() {
+    private ByteSlice nextKey() {
         ByteSlice decided = decidedKeys.peekFirst();
         if (decided == null) {
             return writes.key();
@@ -182,12 +197,7 @@ public final class RangeScan implements AutoCloseable {
 
     /// Reads up to `limit` rows of a part of the range, or about `bytesMax` bytes. Parts come in ascending order.
     Page front(KeyRange part, int limit, int bytesMax) {
-        if (frontLocks == null || isBefore(writes, part.start())) {
-            writes.beginAt(part.start());
-        }
-        while (!decidedKeys.isEmpty() && decidedKeys.getFirst().compareTo(part.start()) < 0) {
-            decidedKeys.removeFirst();
-        }
+        advanceTo(part.start());
         List<KeyValue> rows = new ArrayList<>();
         long bytes = 0;
         while (rows.size() < limit && bytes < bytesMax && hasNextIn(part)) {
@@ -214,8 +224,7 @@ public final class RangeScan implements AutoCloseable {
     }
 
     private boolean hasNextIn(KeyRange part) {
-        ByteSlice end = part.end();
-        return hasNext() && (end == null || nextKey().compareTo(end) < 0);
+        return nextKeyIn(part) != null;
     }
 
     private static boolean isBefore(SkippingCursor cursor, @Nullable ByteSlice end) {
@@ -272,7 +281,7 @@ public final class RangeScan implements AutoCloseable {
         ByteSlice value =
                 snapshot.engine()
                         .value(key, isVisible ? newest : history.olderChangeAt(key, view.read()));
-        writes.pass(isVisible && value == null ? newestOfKey : null);
+        writes.pass(key, isVisible && value == null ? newestOfKey : null);
         return value;
     }
 }

@@ -88,7 +88,7 @@ public final class SpanCheck {
             if (conflict != null) {
                 return new RegionReply.Validated(conflict, null);
             }
-            writes.pass(null);
+            writes.pass(key, null);
             Cancellation.step();
         }
         return new RegionReply.Validated(null, null);

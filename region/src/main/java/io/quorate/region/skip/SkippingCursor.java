@@ -86,9 +86,9 @@ public final class SkippingCursor implements AutoCloseable {
 
     /// Moves to the next key in the scan's direction.
     ///
+    /// @param key the current key
     /// @param deadSince the current key's newest change, if that is a deletion which the reader sees; else null
-    public void pass(@Nullable Timestamp deadSince) {
-        ByteSlice key = key();
+    public void pass(ByteSlice key, @Nullable Timestamp deadSince) {
         if (reverse) {
             previous(key);
         } else {
@@ -110,7 +110,7 @@ public final class SkippingCursor implements AutoCloseable {
 
     /// To the next lock in the scan's direction.
     public void passLock() {
-        pass(null);
+        pass(key(), null);
     }
 
     /// No record in the spans jumped so far is newer.

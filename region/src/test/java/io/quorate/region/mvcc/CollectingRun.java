@@ -14,6 +14,7 @@ final class CollectingRun implements RowPrograms.Run {
     private int batchStart;
     private int cacheHits;
     private int rowsTaken;
+    private boolean needsOtherColumns;
 
     /// Given the number of rows that were just taken.
     private final IntPredicate wantsMore;
@@ -31,6 +32,13 @@ final class CollectingRun implements RowPrograms.Run {
 
     CollectingRun(IntPredicate wantsMore) {
         this.wantsMore = wantsMore;
+    }
+
+    /// A run that can use no entry of the cache.
+    static CollectingRun ofOtherColumns() {
+        CollectingRun run = new CollectingRun();
+        run.needsOtherColumns = true;
+        return run;
     }
 
     List<KeyValue> rows() {
@@ -65,6 +73,9 @@ final class CollectingRun implements RowPrograms.Run {
 
     @Override
     public RowPrograms.Recall recall(RowPrograms.Memo memo, int from, int to) {
+        if (needsOtherColumns) {
+            return RowPrograms.Recall.UNABLE;
+        }
         rows.addAll(((Batch) memo).rows().subList(from, to));
         cacheHits++;
         return wantsMore.test(to - from) ? RowPrograms.Recall.MORE : RowPrograms.Recall.ENOUGH;

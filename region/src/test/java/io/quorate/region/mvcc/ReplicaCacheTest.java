@@ -27,12 +27,14 @@ import io.quorate.testing.Seeds;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// A scan gets the same rows from the column cache as from the engine.
@@ -273,10 +275,50 @@ class ReplicaCacheTest {
         assertThat(rowsFromEngine(world, new KeyRange(World.key(700), World.key(2_300)))).isZero();
     }
 
+    @Test
+    void entriesOfOtherColumnsCostNoFurtherVersionCursors() {
+        World world = new World(0, Long.MAX_VALUE);
+        CollectingRun first = new CollectingRun();
+        CollectingRun second = CollectingRun.ofOtherColumns();
+        int uncached = Collections.frequency(feed(world, KeyRange.ALL, first), Family.WRITE);
+        assertThat(Collections.frequency(feed(world, KeyRange.ALL, second), Family.WRITE))
+                .isPositive()
+                .isEqualTo(uncached);
+        assertThat(second.rows()).isEqualTo(first.rows());
+        assertThat(rowsFromEngine(world, KeyRange.ALL)).isZero();
+    }
+
+    /// Lists the family of each cursor that is opened.
+    private record ListingSnapshot(EngineSnapshot stored, List<Family> cursors)
+            implements EngineSnapshot {
+        @Override
+        public @Nullable ByteSlice get(Family family, ByteSlice key) {
+            return stored.get(family, key);
+        }
+
+        @Override
+        public Cursor cursor(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
+            cursors.add(family);
+            return stored.cursor(family, lower, upper);
+        }
+
+        @Override
+        public void close() {
+            stored.close();
+        }
+    }
+
     private static int rowsFromEngine(World world, KeyRange range) {
         CollectingRun run = new CollectingRun();
+        feed(world, range, run);
+        return run.rowsTaken();
+    }
+
+    /// Returns the families of the cursors that the request opened.
+    private static List<Family> feed(World world, KeyRange range, CollectingRun run) {
+        List<Family> cursors = new ArrayList<>();
         try (ReplicaCache.Fill fill = world.cache.beginFill();
-                EngineSnapshot snapshot = world.engine.snapshot()) {
+                EngineSnapshot snapshot = new ListingSnapshot(world.engine.snapshot(), cursors)) {
             ProgramFeed.run(
                     SkippingSnapshot.plain(snapshot),
                     range,
@@ -286,7 +328,7 @@ class ReplicaCacheTest {
                     () -> true,
                     fill);
         }
-        return run.rowsTaken();
+        return cursors;
     }
 
     /// However many keys are asked for, a request ends in time.

@@ -48,7 +48,10 @@ final class PackedDictionary implements PackedColumn {
         Map<ByteSlice, Integer> known = new LinkedHashMap<>();
         for (int row = 0; row < values.length; row++) {
             ByteSlice value = values[row];
-            if (value != null) {
+            if (value != null && row > 0 && value.equals(values[row - 1])) {
+                // Comparing costs less than hashing.
+                numbers[row] = numbers[row - 1];
+            } else if (value != null) {
                 Integer number = known.putIfAbsent(value, known.size() + 1);
                 if (known.size() > distinctMax) {
                     return null;
