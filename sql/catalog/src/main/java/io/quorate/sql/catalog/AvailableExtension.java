@@ -328,10 +328,8 @@ public enum AvailableExtension {
 
     /// The name of the schema that an extension is installed in.
     public static String schemaOf(DatabaseDescriptor.Extension extension, Schema schema) {
-        return schema.namespaces().stream()
-                .filter(each -> each.oid() == extension.namespace())
-                .map(NamespaceDescriptor::name)
-                .findAny()
-                .orElse(Schema.PG_CATALOG);
+        return schema.object(extension.namespace()) instanceof NamespaceDescriptor home
+                ? home.name()
+                : Schema.PG_CATALOG;
     }
 }

@@ -75,9 +75,7 @@ public record RoleDescriptor(
 
         public boolean appliesIn(Schema schema) {
             return database == schema.databaseOid()
-                    && (namespace == 0
-                            || schema.namespaces().stream()
-                                    .anyMatch(each -> each.oid() == namespace));
+                    && (namespace == 0 || schema.object(namespace) instanceof NamespaceDescriptor);
         }
     }
 

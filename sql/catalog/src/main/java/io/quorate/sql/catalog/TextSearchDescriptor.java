@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.codec.OneByte;
 import io.quorate.sql.catalog.copy.IdMap;
 import java.util.List;
@@ -27,11 +28,7 @@ public record TextSearchDescriptor(
 
     @Override
     public String schemaIn(Schema schema) {
-        return schema.namespaces().stream()
-                .filter(each -> each.oid() == namespace)
-                .findAny()
-                .orElseThrow()
-                .name();
+        return Check.present(schema.object(namespace), "a configuration has a schema").name();
     }
 
     public boolean uses(long dictionary) {

@@ -1,21 +1,19 @@
 package io.quorate.sql.session.plancache;
 
 import io.quorate.common.memory.HeapBudget;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.cache.CacheBudget;
+import io.quorate.sql.exec.cache.CacheMap;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The plans of a node, by database and search path.
+/// The plans of a node, by database and search path. Memory alone limits the number of paths: an unused one is evicted like a plan.
 public final class PlanCache {
-    /// Of pairs of database and search path; beyond it, all are forgotten.
-    private static final int SPACES_MAX = 256;
-
     /// An outdated plan is never used, but it keeps old descriptors alive until so many versions have passed.
     private static final int VERSIONS_PER_SWEEP = 32;
 
-    private final ConcurrentHashMap<Key, PlanSpace> spaces = new ConcurrentHashMap<>();
+    private final CacheMap<Key, PathPlans> paths = new CacheMap<>(PathPlans::retire);
     private final CacheBudget budget;
     private final AtomicLong sweptVersion = new AtomicLong();
 
@@ -32,30 +30,34 @@ public final class PlanCache {
 
     /// A space for one session with temporary objects, which has to retire it.
     public PlanSpace privateSpace(Schema schema, List<String> searchPath) {
-        return new PlanSpace(schema, searchPath, budget);
+        return new PlanSpace(
+                schema, new PathPlans(schema.databaseOid(), searchPath), () -> {}, budget);
     }
 
     /// @param schema the newest that the node knows, and nothing that only one session sees
     public PlanSpace space(Schema schema, List<String> searchPath) {
-        if (spaces.size() > SPACES_MAX) {
-            for (Key key : spaces.keySet()) {
-                PlanSpace removed = spaces.remove(key);
-                if (removed != null) {
-                    removed.retire();
-                }
-            }
+        sweepIfDue(schema.catalog());
+        Key key = new Key(schema.databaseOid(), searchPath);
+        PathPlans known = paths.get(key);
+        PathPlans plans = known != null ? known : add(key);
+        return new PlanSpace(schema, plans, paths.readMarker(key), budget);
+    }
+
+    private synchronized PathPlans add(Key key) {
+        PathPlans plans = paths.get(key);
+        if (plans == null) {
+            plans = new PathPlans(key.database(), key.searchPath());
+            paths.put(key, plans, plans.bytes(), budget);
         }
+        return plans;
+    }
+
+    /// Removes outdated plans. With many paths it waits longer, so that a schema change pays for at most one of them on average.
+    private void sweepIfDue(Catalog catalog) {
         long swept = sweptVersion.get();
-        if (schema.version() >= swept + VERSIONS_PER_SWEEP
-                && sweptVersion.compareAndSet(swept, schema.version())) {
-            spaces.replaceAll((key, space) -> space.in(schema.catalog().schema(key.database())));
-            spaces.values().forEach(PlanSpace::removeOutdated);
+        if (catalog.version() >= swept + Math.max(VERSIONS_PER_SWEEP, paths.size())
+                && sweptVersion.compareAndSet(swept, catalog.version())) {
+            paths.forEach(plans -> plans.removeOutdatedIn(catalog.schema(plans.database)));
         }
-        return spaces.compute(
-                new Key(schema.databaseOid(), searchPath),
-                (_, space) ->
-                        space == null
-                                ? new PlanSpace(schema, searchPath, budget)
-                                : space.in(schema));
     }
 }

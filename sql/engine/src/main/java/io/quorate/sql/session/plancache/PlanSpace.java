@@ -11,7 +11,6 @@ import io.quorate.sql.exec.cache.CacheBudget;
 import io.quorate.sql.exec.cache.CacheMap;
 import java.util.BitSet;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +28,9 @@ public final class PlanSpace {
     private static final int SHAPE_BYTES = 256;
 
     private final CacheBudget budget;
-    private final AtomicBoolean isRetired;
     private final Schema schema;
-    private final List<String> searchPath;
-    private final CacheMap<String, PlanVariants> byText;
-    private final CacheMap<TextKey, Shape> shapes;
+    private final PathPlans entries;
+    private final Runnable onUse;
 
     /// Plans the SQL of a shape in a session.
     public interface ShapePlanner {
@@ -41,34 +38,28 @@ public final class PlanSpace {
         @Nullable Supplier<CompiledPlan> bind(String sql, int[] declared, OpenLiterals literals);
     }
 
-    PlanSpace(Schema schema, List<String> searchPath, CacheBudget budget) {
+    PlanSpace(Schema schema, PathPlans entries, Runnable onUse, CacheBudget budget) {
         this.budget = budget;
         this.schema = schema;
-        this.searchPath = searchPath;
-        isRetired = new AtomicBoolean();
-        byText = new CacheMap<>(PlanVariants::evict);
-        shapes = new CacheMap<>(shape -> shape.plans.clear());
+        this.entries = entries;
+        this.onUse = onUse;
     }
 
-    private PlanSpace(Schema schema, PlanSpace other) {
-        this.schema = schema;
-        budget = other.budget;
-        searchPath = other.searchPath;
-        isRetired = other.isRetired;
-        byText = other.byText;
-        shapes = other.shapes;
+    /// Protects it from the next eviction, as each lookup does.
+    public void markUsed() {
+        onUse.run();
     }
 
     /// The space of another version of the schema.
     public PlanSpace in(Schema other) {
-        return other == schema ? this : new PlanSpace(other, this);
+        return other == schema ? this : new PlanSpace(other, entries, onUse, budget);
     }
 
     public boolean isFor(Schema wantedSchema, List<String> wantedPath) {
         // The path of a session stays the same object while nothing changes.
-        return !isRetired.get()
+        return !entries.isRetired()
                 && schema == wantedSchema
-                && (searchPath == wantedPath || searchPath.equals(wantedPath));
+                && (entries.searchPath == wantedPath || entries.searchPath.equals(wantedPath));
     }
 
     /// The plan for a text; null where there is none. Makes no object.
@@ -81,7 +72,7 @@ public final class PlanSpace {
         if (found != null || !text.take(sql, declared)) {
             return found;
         }
-        Shape shape = shapes.get(text.shape());
+        Shape shape = entries.shapes.get(text.shape());
         TextKey closed = shape == null ? null : text.closedTexts(shape.open);
         PlanVariants alike = shape == null || closed == null ? null : shape.plans.get(closed);
         return alike == null ? null : alike.find(schema, role, declared);
@@ -89,7 +80,8 @@ public final class PlanSpace {
 
     /// As [#find], without the plans of shapes.
     public @Nullable CachedPlan findText(String sql, int[] declared, Principal role) {
-        PlanVariants same = sql.length() > TextKey.LENGTH_MAX ? null : byText.get(sql);
+        markUsed();
+PlanVariants same = sql.length() > TextKey.LENGTH_MAX ? null : entries.byText.get(sql);
         return same == null ? null : same.find(schema, role, declared);
     }
 
@@ -99,7 +91,7 @@ public final class PlanSpace {
     /// @param literals and `reads` are those of the text's own binding
     public @Nullable CachedPlan learnShape(
             StatementText text, OpenLiterals literals, SchemaReads reads, ShapePlanner planner) {
-        Shape shape = shapes.get(text.shape());
+        Shape shape = entries.shapes.get(text.shape());
         if (shape == null) {
             put(text, new Shape(text));
             return null;
@@ -160,7 +152,7 @@ public final class PlanSpace {
     public void learnText(String sql, int[] declared, CompiledPlan plan, OpenLiterals literals) {
         if (admits(sql, literals) && planBytes() <= PLAN_BYTES_MAX) {
             put(
-                    byText,
+                    entries.byText,
                     sql,
                     sql.length(),
                     new CachedPlan(plan, declared.clone(), null, planBytes(), new AtomicLong()));
@@ -174,7 +166,7 @@ public final class PlanSpace {
     private void put(StatementText text, Shape shape) {
         long bytes =
                 SHAPE_BYTES + 2L * text.shape().length + (long) Integer.BYTES * text.slots().count;
-        shapes.put(text.shape().copy(), shape, bytes, budget);
+        entries.shapes.put(text.shape().copy(), shape, bytes, budget);
     }
 
     private <K> void put(CacheMap<K, PlanVariants> map, K key, int keyLength, CachedPlan plan) {
@@ -182,20 +174,9 @@ public final class PlanSpace {
         map.put(key, plans, 2L * keyLength + plans.bytes(), budget);
     }
 
-    void removeOutdated() {
-        byText.removeIf(known -> known.areOutdatedIn(schema));
-        shapes.forEach(shape -> shape.plans.removeIf(known -> known.areOutdatedIn(schema)));
-        shapes.removeIf(shape -> {
-            SchemaReads reads = shape.refusal;
-            return reads != null && !reads.holdIn(schema);
-        });
-    }
-
     /// Empties it; sessions look for another.
     public void retire() {
-        isRetired.set(true);
-        byText.clear();
-        shapes.clear();
+        entries.retire();
     }
 
     /// Of the plan that this thread made last.

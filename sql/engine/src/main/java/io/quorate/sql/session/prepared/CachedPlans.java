@@ -115,7 +115,8 @@ public final class CachedPlans {
         int place = sql.hashCode() & (REPEATED_MAX - 1);
         Repeated same = repeated[place];
         if (same != null && same.space() == space && same.sql().equals(sql)) {
-            return same.script();
+            space.markUsed();
+return same.script();
         }
         StatementHandle handle = find(space, sql, UNDECLARED);
         if (handle == null) {

@@ -25,9 +25,7 @@ public final class CacheMap<K, V> {
         if (entry == null) {
             return null;
         }
-        if (!entry.wasRead) {
-            entry.wasRead = true;
-        }
+        entry.markRead();
         return entry.value;
     }
 
@@ -45,6 +43,16 @@ public final class CacheMap<K, V> {
                 }
             }
         }
+    }
+
+    /// Returns an action that counts as a read of the key's present entry, for a caller that keeps the value.
+    public Runnable readMarker(K key) {
+        Entry entry = entries.get(key);
+        return entry == null ? () -> {} : entry::markRead;
+    }
+
+    public int size() {
+        return entries.size();
     }
 
     public long bytes() {
@@ -79,6 +87,12 @@ public final class CacheMap<K, V> {
             this.value = value;
             this.bytes = bytes;
             this.budget = budget;
+        }
+
+        private void markRead() {
+            if (!wasRead) {
+                wasRead = true;
+            }
         }
 
         void evict() {
