@@ -3,24 +3,48 @@ package io.quorate.sql.parse.ast.build;
 import io.quorate.common.check.Check;
 import io.quorate.sql.parse.ast.Node;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Walks and rebuilds trees of any kind. It goes by the components of the records, so that a new kind
 /// of node needs nothing here; it is meant for schema changes, not for statements that run often.
 public final class Trees {
     /// Each call of [Class#getRecordComponents] returns new accessors, which are slow to link.
-    private static final ClassValue<List<RecordComponent>> COMPONENTS =
+    private static final ClassValue<Members> MEMBERS =
             new ClassValue<>() {
                 @Override
-                protected List<RecordComponent> computeValue(Class<?> type) {
-                    return List.of(type.getRecordComponents());
+                protected Members computeValue(Class<?> type) {
+                    return Members.of(type);
                 }
             };
+
+    /// The accessors and the canonical constructor of a record. Their calls skip the access check.
+    private record Members(List<Method> accessors, Constructor<?> constructor) {
+        static Members of(Class<?> type) {
+            List<Method> accessors =
+                    Stream.of(type.getRecordComponents())
+                            .map(RecordComponent::getAccessor)
+                            .toList();
+            accessors.forEach(accessor -> accessor.setAccessible(true));
+            try {
+                Constructor<?> constructor =
+                        type.getDeclaredConstructor(
+                                accessors.stream()
+                                        .map(Method::getReturnType)
+                                        .toArray(Class<?>[]::new));
+                constructor.setAccessible(true);
+                return new Members(accessors, constructor);
+            } catch (NoSuchMethodException impossible) {
+                throw new IllegalStateException("a record has a canonical constructor", impossible);
+            }
+        }
+    }
 
     private Trees() {}
 
@@ -70,22 +94,16 @@ public final class Trees {
     }
 
     private static Object rebuild(Record part, UnaryOperator<Node> mapping) {
-        List<RecordComponent> components = COMPONENTS.get(part.getClass());
-        Class<?>[] types = new Class<?>[components.size()];
-        @Nullable Object[] values = new Object[components.size()];
+        Members members = MEMBERS.get(part.getClass());
+        @Nullable Object[] values = new Object[members.accessors().size()];
         boolean changed = false;
         try {
-            for (int i = 0; i < components.size(); i++) {
-                types[i] = components.get(i).getType();
-                Object before = components.get(i).getAccessor().invoke(part);
+            for (int i = 0; i < values.length; i++) {
+                Object before = members.accessors().get(i).invoke(part);
                 values[i] = rewriteValue(before, mapping);
                 changed |= before != values[i];
             }
-            if (!changed) {
-                return part;
-            }
-            Constructor<?> constructor = part.getClass().getDeclaredConstructor(types);
-            return constructor.newInstance(values);
+            return changed ? members.constructor().newInstance(values) : part;
         } catch (ReflectiveOperationException impossible) {
             throw new IllegalStateException("the nodes of a tree are public records", impossible);
         }
