@@ -748,6 +748,20 @@ public final class Schema {
         return references;
     }
 
+    /// Whether a foreign key refers to a table. Unlike [#referencesTo], it costs the same however many do.
+    public boolean isReferenced(TableDescriptor table) {
+        Entry users = Entry.key(Kind.REFERENCE, table.oid());
+        note(new SchemaReads.InIndex(users));
+        return objects.index()
+                .anyOwner(
+                        users,
+                        oid ->
+                                objects.descriptor(oid) instanceof TableDescriptor other
+                                        && other.foreignKeys().stream()
+                                                .anyMatch(key ->
+                                                        key.referencedTable() == table.oid()));
+    }
+
     /// The partitions of a table, or the tables that inherit from it, in order of oid.
     public List<TableDescriptor> childrenOf(TableDescriptor table) {
         List<Object> children = having(Entry.key(Kind.PARENT, table.oid()));

@@ -10,9 +10,11 @@ import io.quorate.sql.catalog.reference.Reference;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Finds descriptors by what is not their oid: by name, by the oid of a part, and by the objects that they refer to.
@@ -39,7 +41,7 @@ public record SchemaIndex(
                     PersistentTreeMap.empty(),
                     PersistentTreeMap.empty());
 
-    enum Kind {
+    public enum Kind {
         NAMESPACE,
         ROLE,
         /// Of a table, partition or view.
@@ -63,7 +65,7 @@ public record SchemaIndex(
     /// A name or an oid, and the descriptor that has it.
     ///
     /// @param owner 0 in a key to look up
-    record Entry(Kind kind, long oid, String schema, String name, long owner)
+    public record Entry(Kind kind, long oid, String schema, String name, long owner)
             implements Comparable<Entry> {
         static Entry key(Kind kind, String schema, String name) {
             return new Entry(kind, 0, schema, name, 0);
@@ -104,6 +106,21 @@ public record SchemaIndex(
             owners.add(entry.owner());
         }
         return owners;
+    }
+
+    /// Whether one of the [#owners] of a key, which is not that of a role, passes a test. It stops at the first.
+    boolean anyOwner(Entry key, LongPredicate test) {
+        for (Iterator<Map.Entry<Entry, Boolean>> rest = entries.entriesFrom(key, true);
+                rest.hasNext(); ) {
+            Entry entry = rest.next().getKey();
+            if (entry.compareKeys(key) != 0) {
+                break;
+            }
+            if (test.test(entry.owner())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// @param before the descriptor of that oid so far; null if there is none

@@ -224,7 +224,7 @@ public record SchemaObjects(
     }
 
     /// The targets of the comments on an object and on its columns.
-    private List<CommentTarget> commentsOn(long oid) {
+    public List<CommentTarget> commentsOn(long oid) {
         List<CommentTarget> targets = new ArrayList<>();
         for (long catalog : COMMENTED) {
             targets.addAll(

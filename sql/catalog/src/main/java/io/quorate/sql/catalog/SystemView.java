@@ -11,6 +11,7 @@ import io.quorate.sql.type.TypedDatum;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -23,14 +24,28 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param rows the rows, one value per column
 /// @param storedRows further rows, which the statement reads through its transaction
+/// @param keys the columns that a scan can search by, the preferred one first
 public record SystemView(
         long oid,
         String schema,
         String name,
         List<SystemColumn> columns,
         Rows rows,
-        @Nullable StoredRows storedRows)
+        @Nullable StoredRows storedRows,
+        List<Key> keys)
         implements Relation {
+    /// A column by whose value the view finds rows without computing all others.
+    ///
+    /// @param schemaColumn the column with the schema of a name, whose value narrows the search; -1 if there is none
+    /// @param isSelective whether a value usually stands for one object
+    public record Key(int column, int schemaColumn, boolean isSelective) {}
+
+    /// The values of a [Key] that a scan wants. The view may give it other rows too.
+    ///
+    /// @param values each a `Long`, a `String` or a [io.quorate.sql.pattern.NamePattern]
+    /// @param schema the value of the key's schema column; null if it may be any
+    public record Search(Key key, Set<Object> values, @Nullable String schema) {}
+
     /// Computes the rows of a view for one scan.
     @FunctionalInterface
     public interface Rows {
@@ -59,6 +74,11 @@ public record SystemView(
             }
         }
 
+        /// Null unless the scan wants only some values of a key.
+        default @Nullable Search search() {
+            return null;
+        }
+
         /// Whether [#admits] can be false.
         default boolean hasConditions() {
             return false;
@@ -78,7 +98,7 @@ public record SystemView(
     }
 
     public SystemView(long oid, String schema, String name, List<SystemColumn> columns, Rows rows) {
-        this(oid, schema, name, columns, rows, null);
+        this(oid, schema, name, columns, rows, null, List.of());
     }
 
     /// For a view whose size does not grow with the catalog.

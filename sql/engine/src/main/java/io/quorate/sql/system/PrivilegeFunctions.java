@@ -31,7 +31,6 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
@@ -163,14 +162,7 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
     }
 
     private @Nullable Boolean onSchema(Principal who, Object named, String wanted) {
-        String name =
-                named instanceof String text
-                        ? text
-                        : Oids.schemas(schema).entrySet().stream()
-                                .filter(each -> each.getValue().equals(named))
-                                .map(Map.Entry::getKey)
-                                .findAny()
-                                .orElse(null);
+        String name = named instanceof String text ? text : Oids.schemaName(schema, (Long) named);
         if (name == null) {
             return null;
         }

@@ -88,7 +88,15 @@ public sealed interface PlanNode {
         }
     }
 
-    record ViewScan(SystemView view, String alias, @Nullable Scalar filter, double rows)
+    /// @param search null if it reads the whole view
+    /// @param columnConditions conjuncts of the filter that read one column each, and can be tested while rows are computed
+    record ViewScan(
+            SystemView view,
+            String alias,
+            @Nullable ViewSearch search,
+            List<Scalar> columnConditions,
+            @Nullable Scalar filter,
+            double rows)
             implements Leaf {}
 
     record Values(List<List<Scalar>> tuples, List<SqlType> types, double rows) implements Leaf {}

@@ -23,6 +23,12 @@ public record Derived(Relation relation, StoredQuery query) {
         return of(Stream.concat(schema.tables().stream(), schema.views().stream()));
     }
 
+    /// The view or materialised view with that oid; null if there is none.
+    public static @Nullable Derived find(Schema schema, long oid) {
+        Relation relation = schema.relation(oid);
+        return relation == null ? null : of(relation);
+    }
+
     /// Those of the relations that are views or materialised views, in order of oid.
     public static List<Derived> of(Stream<Relation> relations) {
         return relations

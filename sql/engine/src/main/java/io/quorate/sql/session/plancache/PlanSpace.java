@@ -81,7 +81,7 @@ public final class PlanSpace {
     /// As [#find], without the plans of shapes.
     public @Nullable CachedPlan findText(String sql, int[] declared, Principal role) {
         markUsed();
-PlanVariants same = sql.length() > TextKey.LENGTH_MAX ? null : entries.byText.get(sql);
+        PlanVariants same = sql.length() > TextKey.LENGTH_MAX ? null : entries.byText.get(sql);
         return same == null ? null : same.find(schema, role, declared);
     }
 

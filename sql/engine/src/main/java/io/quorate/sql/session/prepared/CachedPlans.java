@@ -116,7 +116,7 @@ public final class CachedPlans {
         Repeated same = repeated[place];
         if (same != null && same.space() == space && same.sql().equals(sql)) {
             space.markUsed();
-return same.script();
+            return same.script();
         }
         StatementHandle handle = find(space, sql, UNDECLARED);
         if (handle == null) {

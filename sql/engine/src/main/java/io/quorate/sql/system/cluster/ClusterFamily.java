@@ -55,7 +55,7 @@ public final class ClusterFamily {
     }
 
     private void namespaces(Schema schema, RowSet rows) {
-        Oids.listedSchemas(schema)
+        Oids.listedSchemas(schema, rows.subjects())
                 .forEach((name, oid) ->
                         rows.row()
                                 .set("oid", oid)

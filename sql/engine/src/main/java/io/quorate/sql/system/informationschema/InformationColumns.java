@@ -48,7 +48,7 @@ public final class InformationColumns {
     }
 
     private void columns(Schema schema, Definitions definitions, RowSet rows) {
-        for (Shape shape : systemRelations) {
+        for (Shape shape : rows.subjects().among(systemRelations, Shape::oid)) {
             if (!admits(rows, shape.schema(), shape.name())) {
                 continue;
             }
@@ -59,7 +59,7 @@ public final class InformationColumns {
                         .setYesNo("is_updatable", false);
             }
         }
-        for (ViewDescriptor view : schema.views()) {
+        for (ViewDescriptor view : rows.subjects().views()) {
             if (!admits(rows, view.schema(), view.name())) {
                 continue;
             }
@@ -77,7 +77,7 @@ public final class InformationColumns {
                 setDomainArray(row, schema, domains.get(number - 1), "udt");
             }
         }
-        for (TableDescriptor table : ListedTable.tables(schema)) {
+        for (TableDescriptor table : rows.subjects().tables()) {
             if (table.query() != null || !admits(rows, table.schema(), table.name())) {
                 continue;
             }
@@ -281,8 +281,8 @@ public final class InformationColumns {
                 .set(
                         "identity_generation",
                         column.identity() == Identity.ALWAYS ? "ALWAYS" : "BY DEFAULT");
-        for (SequenceDescriptor sequence : schema.sequences()) {
-            if (sequence.ownerTable() == table.oid() && sequence.ownerColumn() == column.id()) {
+        for (SequenceDescriptor sequence : schema.sequencesOf(table.oid())) {
+            if (sequence.ownerColumn() == column.id()) {
                 row.set("identity_start", Long.toString(sequence.start()))
                         .set("identity_increment", Long.toString(sequence.increment()))
                         .set("identity_maximum", Long.toString(sequence.maximum()))

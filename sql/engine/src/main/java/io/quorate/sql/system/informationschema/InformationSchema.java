@@ -10,7 +10,6 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Deferral;
@@ -64,12 +63,12 @@ public final class InformationSchema {
     }
 
     private void tables(Schema schema, RowSet rows) {
-        for (Shape shape : systemRelations) {
+        for (Shape shape : rows.subjects().among(systemRelations, Shape::oid)) {
             table(rows, shape.schema(), shape.name())
                     .set("table_type", shape.table() ? "BASE TABLE" : "VIEW")
                     .setYesNo("is_insertable_into", false);
         }
-        for (TableDescriptor table : ListedTable.tables(schema)) {
+        for (TableDescriptor table : rows.subjects().tables()) {
             if (table.query() != null) {
                 continue;
             }
@@ -79,7 +78,7 @@ public final class InformationSchema {
                     .setYesNo("is_insertable_into", true);
         }
 
-        for (ViewDescriptor view : schema.views()) {
+        for (ViewDescriptor view : rows.subjects().views()) {
             table(rows, view.schema(), view.name())
                     .visibleTo(Readers.of(view))
                     .set("table_type", typeOf(view.schema(), "VIEW"))
@@ -100,12 +99,12 @@ public final class InformationSchema {
     }
 
     private void views(Schema schema, Definitions definitions, RowSet rows) {
-        for (Shape shape : systemRelations) {
+        for (Shape shape : rows.subjects().among(systemRelations, Shape::oid)) {
             if (!shape.table()) {
                 view(rows, shape.schema(), shape.name());
             }
         }
-        for (ViewDescriptor view : schema.views()) {
+        for (ViewDescriptor view : rows.subjects().views()) {
             Predicate<Principal> owners = Readers.owners(view);
             view(rows, view)
                     .visibleTo(owners)
@@ -145,7 +144,7 @@ public final class InformationSchema {
     }
 
     private void schemata(Schema schema, RowSet rows) {
-        for (String name : Oids.listedSchemas(schema).keySet()) {
+        for (String name : Oids.listedSchemas(schema, rows.subjects()).keySet()) {
             rows.row()
                     .visibleTo(Readers.ofSchema(schema, name))
                     .setDatabase("catalog_name")
@@ -178,7 +177,7 @@ public final class InformationSchema {
     }
 
     private void tableConstraints(Schema schema, RowSet rows) {
-        for (TableDescriptor table : ListedTable.tables(schema)) {
+        for (TableDescriptor table : rows.subjects().tables()) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = IndexFamily.constraintName(index);
                 if (name != null && !index.isExclusion()) {
@@ -329,7 +328,7 @@ public final class InformationSchema {
                                                 + definitions.expression(
                                                         check.expressionSql(), null, false)
                                                 + ")"));
-        for (TableDescriptor table : ListedTable.tables(schema)) {
+        for (TableDescriptor table : rows.subjects().tables()) {
             for (CheckDescriptor check : table.checks()) {
                 constraint(rows, table, check.name())
                         .set(
@@ -349,7 +348,7 @@ public final class InformationSchema {
     }
 
     private void keyColumns(Schema schema, RowSet rows) {
-        for (TableDescriptor table : ListedTable.tables(schema)) {
+        for (TableDescriptor table : rows.subjects().tables()) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = IndexFamily.constraintName(index);
                 if (name != null && !index.isExclusion()) {
@@ -386,7 +385,7 @@ public final class InformationSchema {
     }
 
     private void references(Schema schema, RowSet rows) {
-        for (TableDescriptor table : ListedTable.tables(schema)) {
+        for (TableDescriptor table : rows.subjects().tables()) {
             for (ForeignKeyDescriptor key : table.foreignKeys()) {
                 TableDescriptor referenced = schema.table(key.referencedTable());
                 IndexDescriptor index =
@@ -407,7 +406,7 @@ public final class InformationSchema {
     }
 
     private void constraintColumns(Schema schema, RowSet rows) {
-        for (TableDescriptor table : ListedTable.tables(schema)) {
+        for (TableDescriptor table : rows.subjects().tables()) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = IndexFamily.constraintName(index);
                 if (name != null && !index.isExclusion()) {
@@ -453,7 +452,7 @@ public final class InformationSchema {
     }
 
     private void constraintTables(Schema schema, RowSet rows) {
-        for (TableDescriptor table : ListedTable.tables(schema)) {
+        for (TableDescriptor table : rows.subjects().tables()) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = IndexFamily.constraintName(index);
                 if (name != null && !index.isExclusion()) {

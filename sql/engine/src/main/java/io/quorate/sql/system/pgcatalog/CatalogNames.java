@@ -23,7 +23,6 @@ import io.quorate.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +81,7 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
                     name.contains("(")
                             ? routines.oid(Parser.parseSignature(name), schema(), searchPath)
                             : routineOid(name);
-            case "regnamespace" -> Oids.schemas(schema()).get(parts(name).getLast());
+            case "regnamespace" -> schemaOid(parts(name).getLast());
             case "regrole" -> roleOid(parts(name).getLast());
             case "regtype" -> typeOid(name);
             case "regconfig" -> TextSearchFamily.oidOf(this, TextSearchKind.CONFIGURATION, name);
@@ -207,12 +206,12 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
     }
 
     private @Nullable String schemaName(long oid) {
-        for (Map.Entry<String, Long> schema : Oids.schemas(schema()).entrySet()) {
-            if (schema.getValue() == oid) {
-                return Identifiers.quote(schema.getKey());
-            }
-        }
-        return null;
+        String name = Oids.schemaName(schema(), oid);
+        return name == null ? null : Identifiers.quote(name);
+    }
+
+    private @Nullable Long schemaOid(String name) {
+        return schema().hasNamespace(name) ? (Long) Oids.schema(schema(), name) : null;
     }
 
     /// The parts of a name with dots: those in quotes as they are, the others in lower case.

@@ -58,7 +58,7 @@ public final class ClassFamily {
     }
 
     private void relations(Schema schema, RowSet rows) {
-        for (Shape shape : systemRelations) {
+        for (Shape shape : rows.subjects().among(systemRelations, Shape::oid)) {
             relation(
                             schema,
                             rows,
@@ -73,7 +73,7 @@ public final class ClassFamily {
                     .set("relreplident", "n");
         }
         rows.addTables(schema, this::table);
-        for (ViewDescriptor view : schema.views()) {
+        for (ViewDescriptor view : rows.subjects().views()) {
             relation(schema, rows, view.oid(), view.schema(), view.name(), "v")
                     .set("reloptions", options(view))
                     .set("reltype", view.oid())
@@ -82,7 +82,7 @@ public final class ClassFamily {
                     .set("relhasrules", true)
                     .set("relreplident", "n");
         }
-        for (TypeDescriptor type : schema.types()) {
+        for (TypeDescriptor type : rows.subjects().types()) {
             if (type instanceof TypeDescriptor.CompositeType made) {
                 relation(schema, rows, made.relationOid(), made.schema(), made.name(), "c")
                         .set("relowner", RoleFamily.owner(schema, made.oid()))
@@ -92,7 +92,7 @@ public final class ClassFamily {
                         .set("relreplident", "n");
             }
         }
-        for (SequenceDescriptor sequence : schema.sequences()) {
+        for (SequenceDescriptor sequence : rows.subjects().sequences()) {
             relation(schema, rows, sequence.oid(), sequence.schema(), sequence.name(), "S")
                     .set("relnatts", SequenceDescriptor.COLUMNS.size())
                     .set("relreplident", "n");
@@ -169,7 +169,7 @@ public final class ClassFamily {
     /// so.
     private static boolean hasForeignKeys(Schema schema, TableDescriptor table) {
         return !table.foreignKeys().isEmpty()
-                || !schema.referencesTo(table).isEmpty()
+                || schema.isReferenced(table)
                 || !Hierarchy.referencesAbove(table, schema).isEmpty();
     }
 
@@ -216,11 +216,11 @@ public final class ClassFamily {
 
     private void columns(Schema schema, RowSet rows) {
         Definitions definitions = definitionsIn.apply(schema);
-        for (Shape shape : systemRelations) {
+        for (Shape shape : rows.subjects().among(systemRelations, Shape::oid)) {
             columns(rows, shape.oid(), shape.columns());
         }
         rows.addTables(schema, this::tableColumns);
-        for (ViewDescriptor view : schema.views()) {
+        for (ViewDescriptor view : rows.subjects().views()) {
             List<Long> domains = definitions.domains(view);
             for (int number = 1; number <= view.columns().size(); number++) {
                 RowSet.Row row =
@@ -232,7 +232,7 @@ public final class ClassFamily {
                 }
             }
         }
-        for (TypeDescriptor type : schema.types()) {
+        for (TypeDescriptor type : rows.subjects().types()) {
             if (type instanceof TypeDescriptor.CompositeType made) {
                 for (SqlType.Field field : made.fields()) {
                     RowSet.Row row =
@@ -253,7 +253,7 @@ public final class ClassFamily {
                 }
             }
         }
-        for (SequenceDescriptor sequence : schema.sequences()) {
+        for (SequenceDescriptor sequence : rows.subjects().sequences()) {
             columns(rows, sequence.oid(), SequenceDescriptor.COLUMNS);
         }
     }
@@ -369,7 +369,7 @@ public final class ClassFamily {
     }
 
     private static void comments(Schema schema, RowSet rows) {
-        Descriptions.all(schema)
+        Descriptions.of(schema, rows.subjects())
                 .forEach((target, text) ->
                         rows.row()
                                 .set("objoid", target.objectOid())

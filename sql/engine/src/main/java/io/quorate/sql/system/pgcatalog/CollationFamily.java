@@ -21,7 +21,11 @@ public final class CollationFamily {
     }
 
     private static void collations(Schema schema, RowSet rows) {
-        for (CollationDescriptor collation : Collations.all(schema)) {
+        for (CollationDescriptor collation :
+                rows.subjects()
+                        .select(
+                                () -> Collations.all(schema),
+                                oid -> Collations.byOid(oid, schema))) {
             boolean isDefault = collation.oid() == Collation.DEFAULT.oid();
             String libcLocale = collation.isIcu() || isDefault ? null : collation.locale();
             boolean isForAnyEncoding =

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.system.view.ViewCache;
+import io.quorate.sql.system.view.ViewKeys;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -97,7 +98,8 @@ public final class Contents {
                 shape.name(),
                 shape.columns(),
                 maker == null ? (_, _) -> {} : maker.apply(shape),
-                stored.remove(shape.schema() + "." + shape.name()));
+                stored.remove(shape.schema() + "." + shape.name()),
+                new ViewKeys(shape).all());
     }
 
     /// To be called when all views are made.

@@ -113,25 +113,22 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
 
     /// Null for what is no view, and for a temporary view whose sources another session has dropped.
     public @Nullable String view(long oid, boolean pretty) {
-        for (Derived view : Derived.all(names.schema())) {
-            if (view.oid() == oid
-                    && (!Schema.isTemporary(view.relation().schema())
-                            || Sources.exist(view.query(), names.schema()))) {
-                List<? extends RelationColumn> columns =
-                        view.relation() instanceof TableDescriptor table
-                                ? table.visibleColumns()
-                                : view.relation().columns();
-                return AstPrinter.definition(
-                                stored().deparse(
-                                                view.query(),
-                                                columns.stream()
-                                                        .map(RelationColumn::name)
-                                                        .toList()),
-                                pretty)
-                        + ";";
-            }
+        Derived view = Derived.find(names.schema(), oid);
+        if (view == null
+                || (Schema.isTemporary(view.relation().schema())
+                        && !Sources.exist(view.query(), names.schema()))) {
+            return null;
         }
-        return null;
+        List<? extends RelationColumn> columns =
+                view.relation() instanceof TableDescriptor table
+                        ? table.visibleColumns()
+                        : view.relation().columns();
+        return AstPrinter.definition(
+                        stored().deparse(
+                                        view.query(),
+                                        columns.stream().map(RelationColumn::name).toList()),
+                        pretty)
+                + ";";
     }
 
     /// The domain of each column of a view, 0 for none. Descriptors hold base types only, so the query is bound.
@@ -206,15 +203,13 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                     + (check.table().inheritance().noInherit().contains(oid) ? " NO INHERIT" : "")
                     + validity(check.part().validated());
         }
-        for (TypeDescriptor type : names.schema().types()) {
-            if (type instanceof TypeDescriptor.DomainType domain) {
-                for (CheckDescriptor each : domain.checks()) {
-                    if (each.oid() == oid) {
-                        return "CHECK ("
-                                + expression(each.expressionSql(), null, pretty)
-                                + ")"
-                                + validity(each.validated());
-                    }
+        if (names.schema().typeWithPart(oid) instanceof TypeDescriptor.DomainType domain) {
+            for (CheckDescriptor each : domain.checks()) {
+                if (each.oid() == oid) {
+                    return "CHECK ("
+                            + expression(each.expressionSql(), null, pretty)
+                            + ")"
+                            + validity(each.validated());
                 }
             }
         }

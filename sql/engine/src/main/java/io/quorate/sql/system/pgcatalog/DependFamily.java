@@ -28,7 +28,9 @@ public final class DependFamily {
     }
 
     private static void rules(Schema schema, Definitions definitions, RowSet rows) {
-        for (Derived view : Derived.all(schema)) {
+        for (Derived view :
+                rows.subjects()
+                        .select(() -> Derived.all(schema), oid -> Derived.find(schema, oid))) {
             rows.row()
                     .set("oid", view.oid())
                     .set("rulename", "_RETURN")
@@ -57,12 +59,12 @@ public final class DependFamily {
     private static void dependencies(Schema schema, Definitions definitions, RowSet rows) {
         DependencyGraph graph = new DependencyGraph(schema);
         List<Dependency> edges = new ArrayList<>();
-        ListedTable.all(schema).forEach(listed -> edges.addAll(graph.of(asTable(listed))));
-        schema.all().stream()
+        rows.subjects().listedTables().forEach(listed -> edges.addAll(graph.of(asTable(listed))));
+        rows.subjects().select(schema::all, schema::object).stream()
                 .filter(object -> !(object instanceof TableDescriptor))
                 .forEach(object -> edges.addAll(graph.of(object)));
 
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : rows.subjects().storedTables()) {
             edges.addAll(
                     graph.toPrimaryKey(
                             table,

@@ -6,9 +6,11 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.system.view.Subjects;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.textsearch.catalog.TextSearchKind;
 import io.quorate.sql.textsearch.catalog.TextSearchObject;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,9 +22,14 @@ public final class Descriptions {
     private Descriptions() {}
 
     /// Without those of shared objects.
-    static Map<CommentTarget, String> all(Schema schema) {
+    static Map<CommentTarget, String> of(Schema schema, Subjects subjects) {
         Map<CommentTarget, String> all = initial(schema);
-        all.putAll(schema.comments());
+        SchemaObjects objects = schema.objects();
+        for (Collection<CommentTarget> targets :
+                subjects.<Collection<CommentTarget>>select(
+                        () -> List.of(objects.comments().keySet()), objects::commentsOn)) {
+            targets.forEach(target -> all.put(target, objects.comments().get(target)));
+        }
         all.entrySet().removeIf(each -> each.getKey().isShared() || each.getValue().isEmpty());
         return all;
     }
@@ -60,7 +67,7 @@ public final class Descriptions {
 
     private static Map<CommentTarget, String> initial(Schema schema) {
         Map<CommentTarget, String> initial = new TreeMap<>();
-        if (schema.namespaces().stream().anyMatch(each -> each.oid() == Schema.PUBLIC_OID)) {
+        if (schema.object(Schema.PUBLIC_OID) != null) {
             initial.put(
                     new CommentTarget(CommentTarget.NAMESPACE, Schema.PUBLIC_OID, 0),
                     "standard public schema");

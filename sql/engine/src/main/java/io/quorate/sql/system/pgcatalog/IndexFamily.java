@@ -211,7 +211,7 @@ public final class IndexFamily {
     }
 
     private void constraints(Schema schema, RowSet rows) {
-        for (TypeDescriptor type : schema.types()) {
+        for (TypeDescriptor type : rows.subjects().types()) {
             if (type instanceof TypeDescriptor.DomainType domain) {
                 for (CheckDescriptor check : domain.checks()) {
                     constraint(

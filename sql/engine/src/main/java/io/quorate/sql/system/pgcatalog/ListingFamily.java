@@ -11,7 +11,6 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
@@ -38,12 +37,12 @@ public final class ListingFamily {
     }
 
     private void tables(Schema schema, RowSet rows) {
-        for (Shape shape : systemRelations) {
+        for (Shape shape : rows.subjects().among(systemRelations, Shape::oid)) {
             if (shape.table()) {
                 table(rows, shape.schema(), shape.name()).set("hasindexes", false);
             }
         }
-        for (TableDescriptor table : ListedTable.tables(schema)) {
+        for (TableDescriptor table : rows.subjects().tables()) {
             if (table.query() == null) {
                 table(rows, table.schema(), table.name())
                         .set("tableowner", RoleFamily.ownerName(schema, table.oid()))
@@ -66,7 +65,7 @@ public final class ListingFamily {
 
     /// The system's own are computed, so that no definition can be shown.
     private void views(Schema schema, Definitions definitions, RowSet rows) {
-        for (Shape shape : systemRelations) {
+        for (Shape shape : rows.subjects().among(systemRelations, Shape::oid)) {
             if (!shape.table()) {
                 rows.row()
                         .set("schemaname", shape.schema())
@@ -74,7 +73,7 @@ public final class ListingFamily {
                         .set("viewowner", RoleDirectory.SUPERUSER_NAME);
             }
         }
-        for (ViewDescriptor view : schema.views()) {
+        for (ViewDescriptor view : rows.subjects().views()) {
             if (!rows.admits("schemaname", view.schema())
                     || !rows.admits("viewname", view.name())) {
                 continue;
@@ -104,7 +103,7 @@ public final class ListingFamily {
 
     private void indexes(Schema schema, Definitions definitions, RowSet rows) {
 
-        for (TableDescriptor table : ListedTable.tables(schema)) {
+        for (TableDescriptor table : rows.subjects().tables()) {
             if (!rows.admits("schemaname", table.schema())
                     || !rows.admits("tablename", table.name())) {
                 continue;

@@ -23,6 +23,7 @@ import io.quorate.sql.function.AggregateFunction;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.system.view.Subjects;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.textsearch.catalog.TextSearchKind;
 import io.quorate.sql.textsearch.catalog.TextSearchObject;
@@ -31,7 +32,6 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
 import io.quorate.sql.type.Types;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -89,13 +89,7 @@ public final class ObjectIdentities {
                     case (int) Oids.PG_ATTRDEF -> columnDefault(oid);
                     case (int) Oids.PG_REWRITE -> rule(schema.relation(oid));
                     case (int) CommentTarget.NAMESPACE ->
-                            Identity.unqualified(
-                                    "schema",
-                                    Oids.schemas(schema).entrySet().stream()
-                                            .filter(each -> each.getValue() == oid)
-                                            .map(Map.Entry::getKey)
-                                            .findAny()
-                                            .orElse(null));
+                            Identity.unqualified("schema", Oids.schemaName(schema, oid));
 
                     case (int) CommentTarget.DATABASE ->
                             of(CatalogKind.DATABASE, schema.catalog().database(oid));
@@ -328,7 +322,7 @@ public final class ObjectIdentities {
     }
 
     private Identity trigger(long oid) {
-        for (TableDescriptor table : TriggerFamily.withTriggers(schema)) {
+        for (TableDescriptor table : TriggerFamily.withTriggers(Subjects.holderOf(schema, oid))) {
             for (TriggerDescriptor trigger : table.triggers()) {
                 if (trigger.oid() == oid) {
                     return Identity.on("trigger", null, trigger.name(), table);

@@ -44,7 +44,7 @@ public final class PartitionFamily {
     }
 
     private static void parents(Schema schema, RowSet rows) {
-        for (ListedTable listed : ListedTable.all(schema)) {
+        for (ListedTable listed : rows.subjects().listedTables()) {
             List<Long> parents = listed.inheritance().parents();
             for (int i = 0; i < parents.size(); i++) {
                 parent(listed.table().oid(), parents.get(i), i + 1, rows);
@@ -115,7 +115,7 @@ public final class PartitionFamily {
     }
 
     private static void partitioned(Schema schema, RowSet rows) {
-        for (ListedTable listed : ListedTable.all(schema)) {
+        for (ListedTable listed : rows.subjects().listedTables()) {
             TableDescriptor table = listed.table();
             Partitioning parts = partsOf(schema, table.oid());
             if (parts == null) {
@@ -205,7 +205,12 @@ public final class PartitionFamily {
 
     /// The partition itself, then what it is a part of, up to the table.
     public static List<Long> ancestors(Schema schema, long oid) {
-        Map<Long, Member> members = members(schema);
+        List<TableDescriptor> tables = new ArrayList<>(schema.tablesWithParts());
+        if (schema.holderOf(oid) instanceof TableDescriptor table
+                && schema.partsOf(table).isEmpty()) {
+            tables.addAll(Hierarchy.lineage(table, schema));
+        }
+        Map<Long, Member> members = members(ListedTable.of(schema, tables));
         List<Long> all = new ArrayList<>();
         for (Member next = members.get(oid); next != null; next = members.get(next.parent())) {
             all.add(next.oid());
@@ -216,7 +221,7 @@ public final class PartitionFamily {
     /// Records of `relid`, `parentrelid`, `isleaf` and `level`.
     public static Iterator<List<@Nullable TypedDatum>> tree(Schema schema, long oid) {
         List<List<@Nullable TypedDatum>> all = new ArrayList<>();
-        Map<Long, Member> members = members(schema);
+        Map<Long, Member> members = members(ListedTable.all(schema));
         Map<Long, List<Member>> children =
                 members.values().stream().collect(Collectors.groupingBy(Member::parent));
         List<Member> open = members.containsKey(oid) ? List.of(members.get(oid)) : List.of();
@@ -246,9 +251,9 @@ public final class PartitionFamily {
     private record Member(long oid, long parent, boolean isLeaf) {}
 
     /// By oid.
-    private static Map<Long, Member> members(Schema schema) {
+    private static Map<Long, Member> members(List<ListedTable> tables) {
         Map<Long, Member> members = new LinkedHashMap<>();
-        for (ListedTable listed : ListedTable.all(schema)) {
+        for (ListedTable listed : tables) {
             TableDescriptor table = listed.table();
             Inheritance inheritance = listed.inheritance();
             boolean isLeaf = inheritance.key() == null;

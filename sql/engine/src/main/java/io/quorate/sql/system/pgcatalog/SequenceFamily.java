@@ -15,7 +15,7 @@ public final class SequenceFamily {
     }
 
     private static void sequences(Schema schema, RowSet rows) {
-        for (SequenceDescriptor sequence : schema.sequences()) {
+        for (SequenceDescriptor sequence : rows.subjects().sequences()) {
             rows.row()
                     .set("seqrelid", sequence.oid())
                     .set("seqtypid", sequence.type().oid())

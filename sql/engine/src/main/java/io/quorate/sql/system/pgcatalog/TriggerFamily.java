@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.system.view.Subjects;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import java.util.HashMap;
@@ -54,17 +55,18 @@ public final class TriggerFamily {
                                 rows));
     }
 
-    static List<TableDescriptor> withTriggers(Schema schema) {
+    static List<TableDescriptor> withTriggers(Subjects subjects) {
         return Stream.concat(
-                        schema.tables().stream().filter(table -> !table.triggers().isEmpty()),
-                        schema.views().stream()
+                        subjects.storedTables().stream()
+                                .filter(table -> !table.triggers().isEmpty()),
+                        subjects.views().stream()
                                 .filter(view -> !view.triggers().isEmpty())
                                 .map(ViewDescriptor::asTable))
                 .toList();
     }
 
     private static void triggers(Schema schema, RowSet rows) {
-        for (TableDescriptor table : withTriggers(schema)) {
+        for (TableDescriptor table : withTriggers(rows.subjects())) {
             for (TriggerDescriptor trigger : table.triggers()) {
                 int type =
                         (trigger.isForEachRow() ? ROW : 0)
@@ -120,7 +122,7 @@ public final class TriggerFamily {
             SystemView.SystemContext context, Definitions definitions, RowSet rows) {
         Principal reader = Principal.of(context);
         String database = context.schema().database().name();
-        for (TableDescriptor table : withTriggers(context.schema())) {
+        for (TableDescriptor table : withTriggers(rows.subjects())) {
             if (!mayChange(reader, Securable.of(table))) {
                 continue;
             }
@@ -171,7 +173,8 @@ public final class TriggerFamily {
 
     /// Its CREATE TRIGGER; null for an oid of none.
     public static @Nullable String definition(Definitions definitions, long oid, boolean pretty) {
-        for (TableDescriptor table : withTriggers(definitions.names().schema())) {
+        for (TableDescriptor table :
+                withTriggers(Subjects.holderOf(definitions.names().schema(), oid))) {
             for (TriggerDescriptor trigger : table.triggers()) {
                 if (trigger.oid() == oid) {
                     String condition = condition(definitions, table, trigger, pretty);

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Resources;
 import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.system.view.Subjects;
 import io.quorate.sql.system.view.TypeTable;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
@@ -42,13 +43,16 @@ public final class TypeFamily {
     }
 
     private void types(Schema schema, Definitions definitions, RowSet rows) {
-        for (SqlType type : Types.all()) {
+        Subjects subjects = rows.subjects();
+        for (SqlType type : subjects.among(Types.all(), SqlType::oid)) {
             type(rows, type, types.of(type));
         }
         type(rows, RoutineTypes.TRIGGER, TypeTable.TRIGGER);
-        AvailableExtension.typesIn(schema).forEach(type -> userType(schema, type, rows));
-        List<TypeDescriptor> described = new ArrayList<>(InformationDomains.ALL);
-        for (SystemView view : schema.systemViews()) {
+        subjects.among(AvailableExtension.typesIn(schema), TypeDescriptor::oid)
+                .forEach(type -> userType(schema, type, rows));
+        List<TypeDescriptor> described =
+                new ArrayList<>(subjects.among(InformationDomains.ALL, TypeDescriptor::oid));
+        for (SystemView view : subjects.select(schema::systemViews, schema::systemView)) {
             rows.addRelation(
                     schema,
                     view,
@@ -59,8 +63,8 @@ public final class TypeFamily {
                         }
                     });
         }
-        described.addAll(schema.types());
-        schema.views()
+        described.addAll(subjects.types());
+        subjects.views()
                 .forEach(view ->
                         rows.addRelation(
                                 schema, view, seen -> userType(seen, view.rowType(), rows)));
@@ -202,7 +206,7 @@ public final class TypeFamily {
     }
 
     private static void labels(Schema schema, RowSet rows) {
-        for (TypeDescriptor made : schema.types()) {
+        for (TypeDescriptor made : rows.subjects().types()) {
             if (made instanceof TypeDescriptor.EnumType type) {
                 Map<Long, Float> sortOrders = sortOrders(type);
                 for (TypeDescriptor.Label label : type.labels()) {

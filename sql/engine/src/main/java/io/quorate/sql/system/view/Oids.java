@@ -1,6 +1,7 @@
 package io.quorate.sql.system.view;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
@@ -8,6 +9,7 @@ import io.quorate.sql.catalog.reference.Reference;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The oids of the objects that every database has, PostgreSQL's where it has them.
 public final class Oids {
@@ -32,7 +34,7 @@ public final class Oids {
     public static final String INFORMATION_SCHEMA = "information_schema";
     public static final String INTERNAL_SCHEMA = "quorate_internal";
 
-    private static final Map<String, Long> SCHEMAS =
+    static final Map<String, Long> SCHEMAS =
             Map.of(
                     Schema.PG_CATALOG,
                     PG_CATALOG,
@@ -48,26 +50,45 @@ public final class Oids {
 
     private Oids() {}
 
-    /// The schemas there are, by name.
-    public static Map<String, Long> schemas(Schema schema) {
-        Map<String, Long> all = new TreeMap<>(SCHEMAS);
-        schema.namespaces().forEach(namespace -> all.put(namespace.name(), namespace.oid()));
-        return all;
+    /// The name of the schema with that oid; null if there is none.
+    public static @Nullable String schemaName(Schema schema, long oid) {
+        for (Map.Entry<String, Long> builtIn : SCHEMAS.entrySet()) {
+            if (builtIn.getValue() == oid) {
+                return builtIn.getKey();
+            }
+        }
+        return schema.object(oid) instanceof NamespaceDescriptor namespace
+                ? namespace.name()
+                : null;
     }
 
     /// The schemas that catalogs list. Tools would take `quorate_internal` for a user's schema, and
     /// dump or clean it, so it is left out unless a user has put something there.
-    public static Map<String, Long> listedSchemas(Schema schema) {
-        Map<String, Long> all = schemas(schema);
-        boolean isUsed =
-                Stream.concat(
-                                schema.objects().all().stream().map(each -> each.schemaIn(schema)),
-                                schema.parts().stream().map(Relation::schema))
-                        .anyMatch(INTERNAL_SCHEMA::equals);
-        if (!isUsed) {
-            all.remove(INTERNAL_SCHEMA);
+    public static Map<String, Long> listedSchemas(Schema schema, Subjects subjects) {
+        Map<String, Long> listed = new TreeMap<>();
+        subjects.among(SCHEMAS.entrySet(), Map.Entry::getValue)
+                .forEach(each -> listed.put(each.getKey(), each.getValue()));
+        subjects.select(
+                        schema::namespaces,
+                        oid ->
+                                schema.object(oid) instanceof NamespaceDescriptor found
+                                        ? found
+                                        : null)
+                .forEach(each -> listed.put(each.name(), each.oid()));
+        Long internal = listed.get(INTERNAL_SCHEMA);
+        if (internal != null
+                && !hasMembers(new NamespaceDescriptor(internal, INTERNAL_SCHEMA), schema)) {
+            listed.remove(INTERNAL_SCHEMA);
         }
-        return all;
+        return listed;
+    }
+
+    private static boolean hasMembers(NamespaceDescriptor namespace, Schema schema) {
+        return Stream.concat(
+                        schema.referrersOf(namespace, CatalogObject.InSchema.class).stream()
+                                .map(CatalogObject.InSchema::schema),
+                        schema.parts().stream().map(Relation::schema))
+                .anyMatch(namespace.name()::equals);
     }
 
     public static long schema(Schema schema, String name) {

@@ -12,9 +12,7 @@ import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// is not given is null, or the zero of its type where it may not be null. A row is complete when the next one begins. It then goes to a scan or
 /// to a cached copy, so this class holds only one row.
 public final class RowSet {
-    private final Map<String, Integer> positions = new LinkedHashMap<>();
+    private final Shape shape;
+    private final Subjects subjects;
     private final String database;
     private final @Nullable Object[] blank;
     private final Sink sink;
@@ -51,10 +50,20 @@ public final class RowSet {
     /// Passes the rows that the reader may see to a scan.
     public static void stream(
             Shape shape, SystemContext context, Scan scan, Consumer<RowSet> content) {
+        stream(shape, context, Subjects.all(context.schema()), scan, content);
+    }
+
+    static void stream(
+            Shape shape,
+            SystemContext context,
+            Subjects subjects,
+            Scan scan,
+            Consumer<RowSet> content) {
         Principal reader = Principal.of(context);
         fill(
                 shape,
                 context,
+                subjects,
                 content,
                 new Sink() {
                     @Override
@@ -71,32 +80,43 @@ public final class RowSet {
                 });
     }
 
-    static void fill(Shape shape, SystemContext context, Consumer<RowSet> content, Sink sink) {
-        RowSet rows = new RowSet(shape, context.schema().database().name(), sink);
+    static void fill(
+            Shape shape,
+            SystemContext context,
+            Subjects subjects,
+            Consumer<RowSet> content,
+            Sink sink) {
+        RowSet rows = new RowSet(shape, context.schema().database().name(), subjects, sink);
         content.accept(rows);
         rows.completeRow();
     }
 
     /// @param database the name of the one that the rows describe
-    private RowSet(Shape shape, String database, Sink sink) {
+    private RowSet(Shape shape, String database, Subjects subjects, Sink sink) {
+        this.shape = shape;
+        this.subjects = subjects;
         this.sink = sink;
         this.database = database;
         List<SystemColumn> columns = shape.columns();
         blank = new Object[columns.size()];
         for (int i = 0; i < blank.length; i++) {
-            positions.put(columns.get(i).name(), i);
             blank[i] = columns.get(i).notNull() ? zero(columns.get(i).type()) : null;
         }
     }
 
-    /// False if no row with this value is wanted. Asking only saves the work of computing such rows.
-    public boolean admits(String column, @Nullable Object value) {
-        return sink.admits(Check.present(positions.get(column), column), value);
+    /// The objects whose rows are wanted.
+    public Subjects subjects() {
+        return subjects;
     }
 
-    /// Adds the rows of every table and partition.
+    /// False if no row with this value is wanted. Asking only saves the work of computing such rows.
+    public boolean admits(String column, @Nullable Object value) {
+        return sink.admits(shape.positionOf(column), value);
+    }
+
+    /// Adds the rows of the tables and partitions among the subjects.
     public void addTables(Schema schema, OfTable content) {
-        for (ListedTable listed : ListedTable.all(schema)) {
+        for (ListedTable listed : subjects.listedTables()) {
             addRelation(schema, listed.table(), seen -> content.fill(seen, listed, this));
         }
     }
@@ -117,7 +137,7 @@ public final class RowSet {
     public Row row() {
         completeRow();
         Cancellation.step();
-        current = new Row(positions, database, blank.clone());
+        current = new Row(shape, database, blank.clone());
         return current;
     }
 
@@ -161,14 +181,14 @@ public final class RowSet {
 
     /// A row being filled. It does not refer to its set, which a cached copy must not keep alive.
     public static final class Row {
-        private final Map<String, Integer> positions;
+        private final Shape shape;
         private final String database;
         private final @Nullable Object[] values;
         private @Nullable Predicate<Principal> isVisible;
         private boolean isComplete;
 
-        private Row(Map<String, Integer> positions, String database, @Nullable Object[] values) {
-            this.positions = positions;
+        private Row(Shape shape, String database, @Nullable Object[] values) {
+            this.shape = shape;
             this.database = database;
             this.values = values;
         }
@@ -190,7 +210,7 @@ public final class RowSet {
         }
 
         public Row set(String column, @Nullable Object value) {
-            Integer position = Check.present(positions.get(column), column);
+            int position = shape.positionOf(column);
             Check.that(!(value instanceof Integer), "integers are Long: %s", column);
             Check.that(!isComplete, "a row is filled before the next one begins");
             values[position] = value;

@@ -5,15 +5,28 @@ import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /// Name, oid and columns of a system relation, as the files `*.relations` list them.
 ///
 /// @param table whether PostgreSQL stores it, rather than computing it as a view
+/// @param positions of the columns, by name
 public record Shape(
-        String schema, String name, long oid, boolean table, List<SystemColumn> columns) {
-    public Shape {
-        columns = List.copyOf(columns);
+        String schema,
+        String name,
+        long oid,
+        boolean table,
+        List<SystemColumn> columns,
+        Map<String, Integer> positions) {
+    public Shape(String schema, String name, long oid, boolean table, List<SystemColumn> columns) {
+        this(schema, name, oid, table, List.copyOf(columns), new HashMap<>());
+        columns.forEach(column -> positions.put(column.name(), positions.size()));
+    }
+
+    int positionOf(String column) {
+        return Check.present(positions.get(column), column);
     }
 
     /// All relations of a schema. A file has, for each, a line `table pg_am 2601` (or `view …`) and

@@ -17,7 +17,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A node's cached rows of system relations: at most one current [ViewCopy] of each, within one memory limit. One session at a time
-/// builds a relation's copy, and those that need the same one wait for it. A scan that gets no copy computes its own rows.
+/// builds a relation's copy, and those that need the same one wait for it. A scan that gets no copy computes its own rows, and so
+/// does one that finds its objects by [ViewKeys].
 public final class ViewCache {
     private final MemoryPool pool;
 
@@ -53,10 +54,16 @@ public final class ViewCache {
             Shape shape, Function<SystemContext, K> keyOf, BiConsumer<K, RowSet> content) {
         Entry entry = new Entry();
         entries.add(entry);
+        ViewKeys keys = new ViewKeys(shape);
         return (context, scan) -> {
             K key = keyOf.apply(context);
-            Principal reader = Principal.of(context);
             Consumer<RowSet> filler = rows -> content.accept(key, rows);
+            Subjects found = keys.subjectsOf(scan, context.schema());
+            if (found != null) {
+                RowSet.stream(shape, context, found, scan, filler);
+                return;
+            }
+            Principal reader = Principal.of(context);
             ViewCopy copy = acquire(entry, key, scan, empty -> empty.fill(shape, context, filler));
             if (copy == null) {
                 RowSet.stream(shape, context, scan, filler);

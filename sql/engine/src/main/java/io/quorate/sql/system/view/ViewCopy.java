@@ -51,7 +51,7 @@ final class ViewCopy implements RowSet.Sink {
 
     /// False if the rows do not fit, and the copy must not be read.
     boolean fill(Shape shape, SystemContext context, Consumer<RowSet> content) {
-        RowSet.fill(shape, context, content, this);
+        RowSet.fill(shape, context, Subjects.all(context.schema()), content, this);
         earlier = Map.of();
         return fits;
     }

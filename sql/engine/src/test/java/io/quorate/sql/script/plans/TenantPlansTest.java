@@ -63,10 +63,10 @@ final class TenantPlansTest {
             for (int path = 0; path < 1_000; path++) {
                 run(roaming, "SET search_path = s%d, s%d".formatted(path / 40, path % 40));
                 run(roaming, "SELECT 1");
-long before = node.plansMade();
-run(steady, "SELECT " + path);
-assertThat(node.plansMade()).isEqualTo(before);
-}
+                long before = node.plansMade();
+                run(steady, "SELECT " + path);
+                assertThat(node.plansMade()).isEqualTo(before);
+            }
             assertThat(heap.preparedPlans().cachedBytes())
                     .isBetween(heap.planCacheBytesMax() / 2, heap.planCacheBytesMax());
         }

@@ -14,6 +14,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.Subplan;
 import io.quorate.sql.plan.TableKeys;
+import io.quorate.sql.plan.ViewSearch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -127,7 +128,7 @@ public final class PlanCompiler {
             case PlanNode.TableScan scan -> guard(scan.guard()).scalar(scan.filter());
             case PlanNode.Materialize shared -> guard(shared.guard());
             case PlanNode.IndexScan scan -> access(scan.access(), scan.filter());
-            case PlanNode.ViewScan scan -> scalar(scan.filter());
+            case PlanNode.ViewScan scan -> view(scan);
             case PlanNode.Values values -> values(values);
             case PlanNode.FunctionScan scan -> scalars(scan.calls());
             case PlanNode.Project project -> scalars(project.expressions());
@@ -225,6 +226,14 @@ public final class PlanCompiler {
             scalar(recheck.condition());
         }
         return guard(access.guard()).scalar(filter);
+    }
+
+    private void view(PlanNode.ViewScan scan) {
+        scalar(scan.filter()).scalars(scan.columnConditions());
+        ViewSearch search = scan.search();
+        if (search != null) {
+            scalars(search.operands()).scalar(search.schema());
+        }
     }
 
     private PlanCompiler guard(@Nullable PartitionGuard guard) {

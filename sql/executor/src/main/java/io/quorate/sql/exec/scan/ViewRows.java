@@ -3,15 +3,13 @@ package io.quorate.sql.exec.scan;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.SystemView;
-import io.quorate.sql.exec.expression.ExpressionCompiler;
-import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +25,7 @@ final class ViewRows implements SystemView.Scan {
     private @Nullable Runnable releaseShared;
     private final Runnable closer = this::close;
 
-    /// Compiled when first needed, since a shared copy needs none.
-    private @Nullable List<Condition> conditions;
-
-    private record Condition(int column, Evaluator test) {}
+    private SystemView.@Nullable Search search;
 
     ViewRows(PlanNode.ViewScan node, Frame frame) {
         this.node = node;
@@ -38,8 +33,9 @@ final class ViewRows implements SystemView.Scan {
         workspace = frame.context().workspace();
     }
 
-    /// The caller still has to apply the whole filter.
+    /// The caller still has to apply [#hasWantedKey] and the whole filter.
     Iterator<@Nullable Object[]> open() {
+        search = node.search() == null ? null : ViewSearches.evaluate(node.search(), frame);
         node.view()
                 .rows()
                 .produce(Check.present(frame.context().system(), "a session reads the view"), this);
@@ -47,8 +43,24 @@ final class ViewRows implements SystemView.Scan {
     }
 
     @Override
+    public SystemView.@Nullable Search search() {
+        return search;
+    }
+
+    /// False if the scan searches for some values of a key, and the row has none of them.
+    boolean hasWantedKey(@Nullable Object[] row) {
+        return search == null
+                || node.search() == null
+                || node.search().form().isPattern()
+                || search.values().contains(row[search.key().column()]);
+    }
+
+    @Override
     public void add(@Nullable Object[] row) {
-        for (Condition condition : conditions()) {
+        if (!hasWantedKey(row)) {
+            return;
+        }
+        for (Scalar condition : node.columnConditions()) {
             if (excludes(condition, row)) {
                 return;
             }
@@ -69,45 +81,25 @@ final class ViewRows implements SystemView.Scan {
 
     @Override
     public boolean hasConditions() {
-        return !conditions().isEmpty();
+        return !node.columnConditions().isEmpty();
     }
 
     @Override
     public boolean admits(int column, @Nullable Object value) {
         @Nullable Object[] row = new Object[column + 1];
         row[column] = value;
-        return conditions().stream()
-                .noneMatch(each -> each.column() == column && excludes(each, row));
+        return node.columnConditions().stream()
+                .noneMatch(each -> Exprs.slots(each.expr()).get(column) && excludes(each, row));
     }
 
-    private boolean excludes(Condition condition, @Nullable Object[] row) {
+    private boolean excludes(Scalar condition, @Nullable Object[] row) {
         try {
-            return !Boolean.TRUE.equals(condition.test().evaluate(frame, row));
+            return !frame.passes(condition, row);
         } catch (QuorateException _) {
             Cancellation.check();
             // The whole filter raises the error again if it reaches this row and condition.
             return false;
         }
-    }
-
-    private List<Condition> conditions() {
-        if (conditions == null) {
-            List<Expr> conjuncts =
-                    node.filter() == null ? List.of() : Exprs.conjuncts(node.filter().expr());
-            conditions =
-                    conjuncts.stream()
-                            .takeWhile(each -> !Exprs.isVolatile(each))
-                            .filter(each ->
-                                    !Exprs.containsSubquery(each)
-                                            && !Exprs.callsRoutine(each)
-                                            && Exprs.slots(each).cardinality() == 1)
-                            .map(each ->
-                                    new Condition(
-                                            Exprs.slots(each).nextSetBit(0),
-                                            ExpressionCompiler.evaluatorOf(each)))
-                            .toList();
-        }
-        return conditions;
     }
 
     /// May be called again.

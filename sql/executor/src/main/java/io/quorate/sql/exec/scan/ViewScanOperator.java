@@ -2,18 +2,14 @@ package io.quorate.sql.exec.scan;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
-import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.SystemView;
-import io.quorate.sql.exec.expression.ExpressionCompiler;
-import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +40,7 @@ public final class ViewScanOperator implements Operator {
         while (rows.hasNext() || openStored()) {
             Cancellation.step();
             @Nullable Object[] row = rows.next();
-            if (frame.passes(node.filter(), row)) {
+            if (computed.hasWantedKey(row) && frame.passes(node.filter(), row)) {
                 return row;
             }
         }
@@ -58,16 +54,12 @@ public final class ViewScanOperator implements Operator {
             return false;
         }
         ExecutionContext context = frame.context();
-        Expr key = key();
-        Long oid =
-                key == null
-                        ? null
-                        : (Long)
-                                ExpressionCompiler.evaluatorOf(key)
-                                        .evaluate(frame, Evaluator.NO_ROW);
+        SystemView.Search search = computed.search();
+        Set<Object> oids = search != null && search.key().column() == 0 ? search.values() : null;
+        Long oid = oids != null && oids.size() == 1 ? (Long) oids.iterator().next() : null;
         Supplier<Stream<@Nullable Object[]>> read =
                 () ->
-                        key != null && oid == null
+                        oids != null && oids.isEmpty()
                                 ? Stream.empty()
                                 : source.read(
                                         context.transaction(),
@@ -80,28 +72,6 @@ public final class ViewScanOperator implements Operator {
                         : read.get();
         rows = stored.iterator();
         return rows.hasNext();
-    }
-
-    /// The value that the filter demands of the first column; null if it demands none.
-    private @Nullable Expr key() {
-        if (node.filter() == null) {
-            return null;
-        }
-        for (Expr conjunct : Exprs.conjuncts(node.filter().expr())) {
-            if (conjunct instanceof Expr.Call call && call.callee().name().equals("oideq")) {
-                for (List<Expr> sides : List.of(call.children(), call.children().reversed())) {
-                    Expr value = sides.getLast();
-                    if (sides.getFirst() instanceof Expr.ColumnRef column
-                            && column.slot() == 0
-                            && Exprs.isRowless(value)
-                            && !Exprs.containsSubquery(value)
-                            && !Exprs.callsRoutine(value)) {
-                        return value;
-                    }
-                }
-            }
-        }
-        return null;
     }
 
     @Override

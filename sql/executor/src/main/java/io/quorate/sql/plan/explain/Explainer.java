@@ -105,7 +105,12 @@ final class Explainer {
                 filter(scan.filter(), names, subplans);
                 guard(scan.access().guard(), List.of());
             }
-            case PlanNode.ViewScan scan -> filter(scan.filter(), names(scan), subplans);
+            case PlanNode.ViewScan scan -> {
+                if (scan.search() != null) {
+                    line("Search Key", names(scan).get(scan.search().key().column()));
+                }
+                filter(scan.filter(), names(scan), subplans);
+            }
             case PlanNode.Project project ->
                     project.expressions().forEach(each -> register(each, subplans));
             case PlanNode.Filter filter ->

@@ -41,6 +41,15 @@ public final class CostModel {
     /// Added to a table scan under `enable_seqscan = off`.
     public static final Cost DISABLED = Cost.ofCpu(1e10);
 
+    /// Added to a scan of all rows of a system view that has keys. Such a view grows with the catalog while its plans stay cached,
+    /// so they assume a large catalog.
+    public static final Cost WHOLE_KEYED_VIEW = Cost.ofCpu(100_000);
+
+    /// A search of a system view by a pattern, or by a value that many objects may have.
+    public static final Cost BROAD_VIEW_SEARCH = Cost.ofCpu(10_000);
+
+    private static final double VIEW_SEARCH_CPU = 5;
+
     private static final double EXPRESSION_CPU = 0.05;
     private static final double HASH_BUILD_CPU = 1;
     private static final double HASH_PROBE_CPU = 0.4;
@@ -141,6 +150,11 @@ public final class CostModel {
         return new Cost(scan.rows() + PROBE_ROWS * path.seeks(), 0, 0, scan.bytes())
                 .multiplyBy(outerRows)
                 .plus(new Cost(0, 0, scan.roundTrips(), 0));
+    }
+
+    /// Computes the rows of a system view for so many values of a key.
+    public static Cost viewSearch(double values) {
+        return Cost.ofCpu(values * VIEW_SEARCH_CPU);
     }
 
     /// Hashes the keys of the outer rows, and the inner rows that they find.

@@ -107,6 +107,11 @@ public final class KeyPushdown {
             case Rel.Project project -> {
                 return substituted(conjunct, project.expressions());
             }
+            case Rel.ProjectSet project -> {
+                return column >= 0 && project.expressions().get(column) instanceof Expr.ColumnRef
+                        ? substituted(conjunct, project.expressions())
+                        : null;
+            }
             case Rel.Aggregate aggregate -> {
                 return aggregate.sets().isPlain()
                                 && column >= 0

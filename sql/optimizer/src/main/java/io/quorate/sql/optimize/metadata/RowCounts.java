@@ -5,7 +5,10 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.optimize.range.AccessPath;
+import io.quorate.sql.optimize.range.TableRead;
+import io.quorate.sql.optimize.range.ViewCondition;
 import io.quorate.sql.optimize.rel.LogicalKeys;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.MultiJoin;
@@ -13,6 +16,7 @@ import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.optimize.statistics.AnalyzedColumn;
 import io.quorate.sql.optimize.statistics.GroupCount;
 import io.quorate.sql.optimize.statistics.Selectivity;
+import io.quorate.sql.type.TypeKind;
 import java.util.List;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Sort;
@@ -26,6 +30,9 @@ public final class RowCounts {
 
     /// Keeps the estimates of large cross joins finite.
     private static final double ROWS_MAX = 1e40;
+
+    /// The rows of a system view for one name. Many schemas may have it, so the join that picks the schema should come first.
+    private static final double NAMESAKES = 4;
 
     private final Metadata metadata;
 
@@ -57,7 +64,19 @@ public final class RowCounts {
                 return path.seeks() * selectivity.of(Exprs.and(path.rest()));
             }
         }
-        return scan.getTable().getRowCount() * selectivity.of(Exprs.and(scan.read().conjuncts()));
+        double rows =
+                scan.getTable().getRowCount() * selectivity.of(Exprs.and(scan.read().conjuncts()));
+        return isSearchByName(scan.read()) ? Math.max(NAMESAKES, rows) : rows;
+    }
+
+    private static boolean isSearchByName(TableRead read) {
+        return read.scan().relation() instanceof SystemView view
+                && view.keys().stream()
+                        .map(SystemView.Key::column)
+                        .filter(column -> view.columns().get(column).type().kind() == TypeKind.NAME)
+                        .anyMatch(column ->
+                                read.conjuncts().stream()
+                                        .anyMatch(each -> ViewCondition.of(each, column) != null));
     }
 
     private double multiJoin(MultiJoin join) {

@@ -2,6 +2,7 @@ package io.quorate.sql.optimize.physical;
 
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.optimize.distribute.RegionPushdown;
 import io.quorate.sql.optimize.join.InputCosts;
 import io.quorate.sql.optimize.option.PlannerRule;
@@ -13,6 +14,7 @@ import io.quorate.sql.optimize.physical.aggregate.StreamAggregate;
 import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
 import io.quorate.sql.optimize.physical.scan.IndexScan;
 import io.quorate.sql.optimize.physical.scan.SeqScan;
+import io.quorate.sql.optimize.physical.scan.ViewScan;
 import io.quorate.sql.optimize.range.AccessPath;
 import io.quorate.sql.optimize.rel.LogicalKeys;
 import io.quorate.sql.optimize.rel.LogicalScan;
@@ -106,6 +108,12 @@ public final class Implementations {
     }
 
     private List<PhysicalOperator> scans(LogicalScan scan) {
+        if (scan.read().scan().relation() instanceof SystemView view) {
+            return List.of(
+                    uses(PlannerRule.INDEX_ACCESS)
+                            ? ViewScan.byBestKey(scan, view)
+                            : new ViewScan(scan, view, null));
+        }
         List<PhysicalOperator> operators = new ArrayList<>();
         boolean byKey = false;
         if (uses(PlannerRule.INDEX_ACCESS)) {

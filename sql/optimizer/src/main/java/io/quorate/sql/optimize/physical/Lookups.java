@@ -1,6 +1,7 @@
 package io.quorate.sql.optimize.physical;
 
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.join.InputCosts;
@@ -40,7 +41,11 @@ final class Lookups implements InputCosts {
         if (!rules.contains(PlannerRule.LOOKUP_JOIN)) {
             return List.of();
         }
-        if (Nodes.logical(inner) instanceof LogicalScan) {
+        if (Nodes.logical(inner) instanceof LogicalScan scan) {
+            if (scan.read().scan().relation() instanceof SystemView view) {
+                ViewLookup lookup = ViewLookup.of(scan, view, outerWidth, conjuncts);
+                return lookup == null ? List.of() : List.of(lookup);
+            }
             return IndexLookup.all(inner, outerWidth, conjuncts).stream()
                     .filter(each -> each.path().isAllowedBy(rules))
                     .toList();

@@ -3,7 +3,6 @@ package io.quorate.sql.optimize.physical.scan;
 import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
-import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.distribute.Distribution;
@@ -26,7 +25,7 @@ import java.util.List;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a whole table or system view.
+/// Reads a whole table.
 ///
 /// @param pushed how many leading conjuncts the regions evaluate; the gateway evaluates the rest, so their
 ///     order is kept. -1 if the gateway reads whole rows
@@ -92,9 +91,6 @@ public record SeqScan(LogicalScan scan, int pushed, boolean isDisabled)
         String alias = read.scan().alias();
         List<Expr> conjuncts = read.conjuncts();
         double rows = Metadata.rows(scan);
-        if (read.scan().relation() instanceof SystemView view) {
-            return new PlanNode.ViewScan(view, alias, builder.condition(conjuncts), rows);
-        }
         TableRows table = read.rows(conjuncts);
         PartitionGuard guard = read.guard(builder.compiler());
         if (pushed < 0) {
