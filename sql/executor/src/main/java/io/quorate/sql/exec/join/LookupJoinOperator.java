@@ -77,6 +77,9 @@ public final class LookupJoinOperator implements Operator {
     private int ranges = FIRST_RANGES;
     private int points = BATCH_ROWS;
 
+    /// Lowered once a batch was too large, since its rows are then looked up one by one.
+    private int rangesMax = RANGES_MAX;
+
     /// How many of the expected rows are still to come; 0 if unknown.
     private int wantedRows;
 
@@ -291,7 +294,10 @@ public final class LookupJoinOperator implements Operator {
             own.forEach(range -> KeyRanges.addIfDisjoint(range, wanted));
         }
         Map<KeyRange, List<Match>> rows = cachedOrRead(wanted.values());
-        ranges = rows.isEmpty() ? Math.max(1, ranges / 4) : Math.min(RANGES_MAX, 2 * ranges);
+        if (rows.isEmpty() && !wanted.isEmpty()) {
+            rangesMax = Math.max(FIRST_RANGES, ranges / 2);
+        }
+        ranges = rows.isEmpty() ? Math.max(1, ranges / 4) : Math.min(rangesMax, 2 * ranges);
         for (int i = 0; i < batch.size(); i++) {
             List<Match> matches = new ArrayList<>();
             boolean areFew = true;
