@@ -32,7 +32,7 @@ final class SectionWriter {
     private final EngineBatch batch = new EngineBatch();
 
     /// The writes to the newest section so far, by its keys; null for a deletion.
-    private final Map<ByteSlice, @Nullable ByteSlice> entries = new LinkedHashMap<>();
+    private final Map<ByteSlice, @Nullable ByteSlice> entries;
 
     /// The same for DEFAULT.
     private final Map<ByteSlice, @Nullable ByteSlice> values = new LinkedHashMap<>();
@@ -50,6 +50,7 @@ final class SectionWriter {
         this.replaced = replaced;
         this.stored = stored;
         this.frontier = frontier;
+        entries = LinkedHashMap.newLinkedHashMap(replaced.size());
     }
 
     /// Takes effect in [#finish], after all promotions.
@@ -58,7 +59,7 @@ final class SectionWriter {
     }
 
     private void translateAll() {
-        if (writes.size() < SectionLookup.KEYS_MIN
+        if (writes.size() < replaced.size() + SectionLookup.KEYS_MIN
                 || writes.stream().filter(write -> write.family() == Family.WRITE).count()
                         < replaced.size() + SectionLookup.KEYS_MIN) {
             writes.forEach(this::translate);
@@ -154,7 +155,8 @@ final class SectionWriter {
     private void place(ByteSlice key, ByteSlice versionKey, ByteSlice record) {
         Timestamp commit = VersionKey.timestamp(versionKey);
         ByteSlice sectionKey = NewestSection.key(key);
-        ByteSlice told = entries.containsKey(sectionKey) ? null : replaced.get(versionKey);
+        boolean isOfBatch = entries.containsKey(sectionKey);
+        ByteSlice told = isOfBatch ? null : replaced.get(versionKey);
         ByteSlice before = told == null ? entry(sectionKey) : told.isEmpty() ? null : told;
         int order = before == null ? 1 : commit.compareTo(NewestSection.commit(before));
         // After a crash, older entries are replayed below the files that were ingested.
@@ -165,7 +167,7 @@ final class SectionWriter {
             batch.delete(Family.WRITE, versionKey);
         }
         if (order > 0 && before != null && WriteRecord.isPut(NewestSection.record(before))) {
-            moveToHistory(key, before, entries.containsKey(sectionKey));
+            moveToHistory(key, before, isOfBatch);
         }
         if (order >= 0) {
             entries.put(sectionKey, NewestSection.entry(commit, record));

@@ -247,9 +247,9 @@ sealed interface RegionEntry {
     }
 
     private static Write getWrite(RegionEpoch epoch, @Nullable Timestamp opensFor, ByteReader in) {
-        Map<ByteSlice, ByteSlice> replaced = new HashMap<>();
-        EngineBatch batch = new EngineBatch();
         int count = in.getCount();
+        Map<ByteSlice, ByteSlice> replaced = HashMap.newHashMap(count);
+        EngineBatch batch = new EngineBatch();
         for (int i = 0; i < count; i++) {
             int tag = in.getByte();
             Family family = family((tag & ~HAS_REPLACED) >>> 1);

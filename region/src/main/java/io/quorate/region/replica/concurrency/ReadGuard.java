@@ -5,6 +5,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,18 +25,21 @@ import org.jspecify.annotations.Nullable;
 /// The newest read is only ever raised to timestamps that the oracle gave out, never to computed ones,
 /// so a new leader that asks the oracle is past all of them.
 public final class ReadGuard {
+    /// A commit of so many keys keeps them in its own sorted list, which costs less than adding each to the tree.
+    private static final int LARGE_KEYS_MIN = 128;
+
     private final AtomicLong newestRead;
     private final AtomicLong floor;
     private final Runnable onPublish;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// One-phase commits on their way, by key; the latches allow one per key. Guarded by `lock`.
+    /// Small commits on their way, by key; the latches allow one per key. Guarded by `lock`.
     private final TreeMap<ByteSlice, Publication> published = new TreeMap<>();
 
-    /// Bulk loads on their way. Guarded by `lock`.
-    private final List<Publication> loads = new ArrayList<>(0);
+    /// Large commits and bulk loads on their way. Guarded by `lock`.
+    private final List<Publication> large = new ArrayList<>(0);
 
-    /// How many keys and loads are published, to spare readers the lock when there are none.
+    /// How many keys and large publications there are, to spare readers the lock when there are none.
     private volatile int publishedKeys;
 
     /// @param floor the newest read of the whole store; see [io.quorate.region.closed]
@@ -50,7 +54,7 @@ public final class ReadGuard {
     public static final class Publication {
         private final List<ByteSlice> keys;
 
-        /// Of a load, which lists no keys.
+        /// Null for a small commit. A load lists no keys, and may write any in its range; a large commit lists them in order.
         private final @Nullable KeyRange range;
 
         private final Promise<Boolean> gone = new Promise<>();
@@ -69,6 +73,22 @@ public final class ReadGuard {
         /// Completed once the commit is applied or given up.
         public Promise<Boolean> gone() {
             return gone;
+        }
+
+        /// For one that has a range.
+        private boolean writes(ByteSlice key) {
+            return range != null
+                    && range.contains(key)
+                    && (keys.isEmpty() || Collections.binarySearch(keys, key) >= 0);
+        }
+
+        /// For one that has a range.
+        private boolean writesIn(KeyRange read) {
+            if (range == null || range.intersect(read).isEmpty()) {
+                return false;
+            }
+            int found = Collections.binarySearch(keys, read.start());
+            return keys.isEmpty() || read.contains(keys.get(found >= 0 ? found : -found - 1));
         }
 
         private boolean mayHideFrom(Timestamp read) {
@@ -92,7 +112,14 @@ public final class ReadGuard {
     }
 
     public Publication publish(List<ByteSlice> keys) {
-        return publish(new Publication(keys, null));
+        if (keys.size() < LARGE_KEYS_MIN) {
+            return publish(new Publication(keys, null));
+        }
+        List<ByteSlice> sorted = new ArrayList<>(keys);
+        sorted.sort(null);
+        return publish(
+                new Publication(
+                        sorted, new KeyRange(sorted.getFirst(), sorted.getLast().successor())));
     }
 
     /// For a load, which may write any key of the range.
@@ -103,11 +130,12 @@ public final class ReadGuard {
     private Publication publish(Publication publication) {
         lock.lock();
         try {
-            publication.keys.forEach(key -> published.put(key, publication));
-            if (publication.range != null) {
-                loads.add(publication);
+            if (publication.range == null) {
+                publication.keys.forEach(key -> published.put(key, publication));
+            } else {
+                large.add(publication);
             }
-            publishedKeys = published.size() + loads.size();
+            publishedKeys = published.size() + large.size();
         } finally {
             lock.unlock();
         }
@@ -118,9 +146,12 @@ public final class ReadGuard {
     public void withdraw(Publication publication) {
         lock.lock();
         try {
-            publication.keys.forEach(published::remove);
-            loads.remove(publication);
-            publishedKeys = published.size() + loads.size();
+            if (publication.range == null) {
+                publication.keys.forEach(published::remove);
+            } else {
+                large.remove(publication);
+            }
+            publishedKeys = published.size() + large.size();
         } finally {
             lock.unlock();
         }
@@ -140,9 +171,9 @@ public final class ReadGuard {
                     return publication;
                 }
             }
-            return loads.isEmpty()
+            return large.isEmpty()
                     ? null
-                    : load(range -> keys.stream().anyMatch(range::contains), read);
+                    : firstLarge(each -> keys.stream().anyMatch(each::writes), read);
         } finally {
             lock.unlock();
         }
@@ -166,18 +197,16 @@ public final class ReadGuard {
                     return publication;
                 }
             }
-            return loads.isEmpty()
-                    ? null
-                    : load(loaded -> !loaded.intersect(range).isEmpty(), read);
+            return large.isEmpty() ? null : firstLarge(each -> each.writesIn(range), read);
         } finally {
             lock.unlock();
         }
     }
 
-    private @Nullable Publication load(Predicate<KeyRange> isRead, Timestamp read) {
-        for (Publication load : loads) {
-            if (load.range != null && load.mayHideFrom(read) && isRead.test(load.range)) {
-                return load;
+    private @Nullable Publication firstLarge(Predicate<Publication> isRead, Timestamp read) {
+        for (Publication each : large) {
+            if (each.mayHideFrom(read) && isRead.test(each)) {
+                return each;
             }
         }
         return null;

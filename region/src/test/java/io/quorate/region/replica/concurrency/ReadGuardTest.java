@@ -7,6 +7,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReadGuardTest {
@@ -48,6 +49,25 @@ class ReadGuardTest {
         assertThat(guard.obstacle(new KeyRange(inside, inside.successor()), read)).isSameAs(load);
         assertThat(guard.obstacle(new KeyRange(M, null), read)).isNull();
         guard.withdraw(load);
+        assertThat(guard.hasPublications()).isFalse();
+    }
+
+    @Test
+    void readerMeetsALargeCommitOnlyAtItsKeys() {
+        Timestamp read = new Timestamp(10);
+        List<ByteSlice> keys =
+                IntStream.range(0, 200).mapToObj(i -> ByteSlice.utf8("f" + 2 * i)).toList();
+        ReadGuard.Publication commit = guard.publish(keys);
+        for (ByteSlice key : keys) {
+            ByteSlice next = key.successor();
+            assertThat(guard.obstacle(List.of(A, key), read)).isSameAs(commit);
+            assertThat(guard.obstacle(new KeyRange(key, next), read)).isSameAs(commit);
+            assertThat(guard.obstacle(List.of(next), read)).isNull();
+            assertThat(guard.obstacle(new KeyRange(next, next.successor()), read)).isNull();
+        }
+        assertThat(guard.obstacle(new KeyRange(A, null), read)).isSameAs(commit);
+        assertThat(guard.obstacle(new KeyRange(M, null), read)).isNull();
+        guard.withdraw(commit);
         assertThat(guard.hasPublications()).isFalse();
     }
 
