@@ -39,7 +39,6 @@ import io.quorate.sql.ddl.online.JobResumer;
 import io.quorate.sql.ddl.region.PlacementCache;
 import io.quorate.sql.ddl.region.TableBoundaries;
 import io.quorate.sql.ddl.region.TableGroups;
-import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.DeadStorages;
 import io.quorate.sql.ddl.schema.ReferenceCatalog;
@@ -304,7 +303,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
     /// What the tables ask of placement; null until this node has loaded a schema.
     public @Nullable ReplicaPolicy replicaPolicy() {
         Catalog catalog = schemas.leases().current();
-        return catalog == null ? null : TableReplicas.policyOf(catalog);
+        return catalog == null ? null : placements.replicasOf(catalog);
     }
 
     /// Which keys stay together, and where they are led; null until this node has loaded a schema. The same instance

@@ -157,6 +157,10 @@ public final class Catalog {
         return tables.values();
     }
 
+    public PersistentTreeMap<Long, TableDescriptor> tablesByOid() {
+        return tables;
+    }
+
     /// The tables of all databases whose descriptors are not those of another catalog.
     public List<Change<Long, TableDescriptor>> tablesChangedSince(Catalog earlier) {
         return tables.changesSince(earlier.tables);

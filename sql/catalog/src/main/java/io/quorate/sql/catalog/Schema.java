@@ -846,6 +846,15 @@ public final class Schema {
         return !having(Entry.key(Kind.CONSTRAINT, schema, name)).isEmpty();
     }
 
+    /// The tables in that schema that have a constraint or a constraint trigger of that name.
+    public List<TableDescriptor> tablesWithConstraint(String schema, String name) {
+        return Stream.of(Kind.CONSTRAINT, Kind.CONSTRAINT_TRIGGER)
+                .flatMap(kind -> having(Entry.key(kind, schema, name)).stream())
+                .map(TableDescriptor.class::cast)
+                .distinct()
+                .toList();
+    }
+
     private @Nullable Relation findIn(String schema, String name) {
         Relation found = null;
         for (Object owner : having(Entry.key(Kind.RELATION, schema, name))) {

@@ -50,6 +50,7 @@ public record SchemaIndex(
         /// The name of any other object in a schema, with the ordinal of its [CatalogKind] as the oid.
         OBJECT,
         CONSTRAINT,
+        CONSTRAINT_TRIGGER,
         /// The [stem][ArrayTypeNames#stemOf] of the name of a type, table or view, where it differs from the name.
         TYPE_STEM,
         /// The oid of a partition, index or constraint, or of the array type or relation of a type.
@@ -294,6 +295,10 @@ public record SchemaIndex(
             }
             table.checks().forEach(check -> name(Kind.CONSTRAINT, table.schema(), check.name()));
             table.foreignKeys().forEach(key -> name(Kind.CONSTRAINT, table.schema(), key.name()));
+            table.triggers().stream()
+                    .filter(trigger -> trigger.constraint() != null)
+                    .forEach(trigger ->
+                            name(Kind.CONSTRAINT_TRIGGER, table.schema(), trigger.name()));
         }
 
         private void stem(String schema, String name) {

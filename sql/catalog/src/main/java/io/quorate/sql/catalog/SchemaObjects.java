@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -221,6 +222,15 @@ public record SchemaObjects(
         return suspects.stream()
                 .filter(target -> comments.containsKey(target) && !has(target))
                 .toList();
+    }
+
+    /// The comments on an object, its columns and its other parts.
+    public Map<CommentTarget, String> commentsWithin(long oid) {
+        List<CommentTarget> targets = commentsOn(oid);
+        SchemaIndex.partsOf(descriptor(oid)).forEach(part -> targets.addAll(commentsOn(part)));
+        Map<CommentTarget, String> found = new TreeMap<>();
+        targets.forEach(target -> found.computeIfAbsent(target, comments::get));
+        return found;
     }
 
     /// The targets of the comments on an object and on its columns.

@@ -19,6 +19,7 @@ import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.schema.TableSelection;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.internal.job.JobSpec;
@@ -67,6 +68,8 @@ public final class BackgroundUpgrade implements JobSource {
     private final StatisticsKeeper statistics;
     private final Sessions sessions;
     private final Jobs jobs;
+    private final TableSelection outdated =
+            new TableSelection(table -> nextMigration(table) != null);
 
     /// By oid. Owned by the scheduler's thread.
     private final Map<Long, Pending> pending = new TreeMap<>();
@@ -137,7 +140,7 @@ public final class BackgroundUpgrade implements JobSource {
             seenClusterVersion = env.clusterVersion();
             seenVersion = catalog.version();
             pending.values().removeIf(each -> !isCurrent(each.table, catalog));
-            for (TableDescriptor table : catalog.tables()) {
+            for (TableDescriptor table : outdated.in(catalog)) {
                 if (needsUpgrade(table)) {
                     pending.putIfAbsent(table.oid(), new Pending(table, now));
                 }

@@ -6,6 +6,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor.State;
@@ -23,7 +24,6 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -300,19 +300,25 @@ final class IndexJob {
     private void deleteRecords() {
         InternalTransaction transaction = schemas.beginOptimistic();
         try {
-            Set<Long> building = new TreeSet<>();
-            for (TableDescriptor table : schemas.catalogAt(transaction).tables()) {
-                table.secondary().stream()
-                        .filter(IndexDescriptor::isBeingBuilt)
-                        .forEach(index -> building.add(index.oid()));
-            }
-            JobRecord.deleteUnless(transaction, building::contains);
+            Catalog catalog = schemas.catalogAt(transaction);
+            JobRecord.deleteUnless(transaction, index -> isBeingBuilt(index, catalog));
             transaction.commit(Timestamp.MAX);
         } catch (QuorateException notNow) {
             log.info("index job records remain index={} reason=\"{}\"", indexOid, notNow.message());
         } finally {
             transaction.rollback();
         }
+    }
+
+    private static boolean isBeingBuilt(long oid, Catalog catalog) {
+        for (Schema schema : catalog.schemas()) {
+            TableDescriptor table = schema.tableWithPart(oid);
+            IndexDescriptor index = table == null ? null : table.index(oid);
+            if (index != null) {
+                return index.isBeingBuilt();
+            }
+        }
+        return false;
     }
 
     private void report(String phase, long rowsDone) {

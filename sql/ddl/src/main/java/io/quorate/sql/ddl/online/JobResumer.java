@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.online;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.schema.TableSelection;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.LockTag;
@@ -16,6 +17,9 @@ public final class JobResumer implements JobSource {
 
     private final SchemaManager schemas;
     private final Runner runner;
+    private final TableSelection unfinished =
+            new TableSelection(
+                    table -> table.secondary().stream().anyMatch(index -> !index.isValid()));
 
     /// Owned by the scheduler's thread, as is `due`.
     private long seenVersion = -1;
@@ -38,7 +42,7 @@ public final class JobResumer implements JobSource {
         if (catalog != null && catalog.version() != seenVersion) {
             seenVersion = catalog.version();
             due = new ArrayList<>();
-            for (TableDescriptor table : catalog.tables()) {
+            for (TableDescriptor table : unfinished.in(catalog)) {
                 long database = catalog.databaseOfTable(table.oid(), Catalog.SHARED);
                 table.secondary().stream()
                         .filter(index -> !index.isValid())

@@ -70,10 +70,7 @@ public final class PublicationUpkeep {
         for (Publication publication : replication.publications()) {
             List<Publication.SchemaMember> kept =
                     publication.schemas().stream()
-                            .filter(each ->
-                                    after.namespaces().stream()
-                                            .anyMatch(namespace ->
-                                                    namespace.oid() == each.namespace()))
+                            .filter(each -> after.object(each.namespace()) != null)
                             .toList();
             if (kept.size() < publication.schemas().size()) {
                 replication = replication.with(publication.withMembers(publication.tables(), kept));

@@ -1,6 +1,7 @@
 package io.quorate.sql.ddl.region;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.internal.Colocation;
 import io.quorate.raftstore.internal.PlacementRules;
@@ -8,6 +9,7 @@ import io.quorate.raftstore.internal.PlacementRules.ZoneRule;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
@@ -88,6 +90,39 @@ public final class CatalogPlacement {
                 zoneBorders.put(start.getKey(), previous);
             }
         }
+    }
+
+    /// Whether this placement of one catalog is certainly that of another too. Looks only at their differences.
+    boolean survives(Catalog before, Catalog after) {
+        // The keys of any table can move a border between zones.
+        if (!zoneBorders.isEmpty()
+                || !after.settings().equals(before.settings())
+                || !after.databasesByOid().equals(before.databasesByOid())) {
+            return false;
+        }
+        for (Change<Long, SchemaObjects> scope : after.scopes().changesSince(before.scopes())) {
+            long database = scope.key();
+            SchemaObjects old = before.objects(database);
+            SchemaObjects now = after.objects(database);
+            // A label links the tables of one owner, which is stored with the rights.
+            List<Change<Long, ?>> changes =
+                    new ArrayList<>(now.rights().changesSince(old.rights()));
+            changes.addAll(now.tables().changesSince(old.tables()));
+            for (Change<Long, ?> change : changes) {
+                if (mayHaveRule(change.key(), database, before)
+                        || mayHaveRule(change.key(), database, after)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private static boolean mayHaveRule(long oid, long database, Catalog catalog) {
+        TableDescriptor table = catalog.table(oid);
+        return table != null
+                && (table.indexes().stream().anyMatch(index -> index.hashBuckets() > 0)
+                        || DatabasePlacement.mayHaveGroupOrZone(table, catalog.schema(database)));
     }
 
     public List<ColocationGroup> groups() {

@@ -136,6 +136,25 @@ final class DatabasePlacement {
                         type, table.primary().orders().getFirst().localeFor(type));
     }
 
+    /// False if the table has no group or zone, and no effect on those of other tables.
+    static boolean mayHaveGroupOrZone(TableDescriptor table, Schema schema) {
+        return schema.database().settings().containsKey(TablePlacement.LEADER_ZONE)
+                || !optionsOf(table, schema).equals(TablePlacement.NONE)
+                || table.secondary().stream()
+                        .anyMatch(index -> hasFirstColumn(table, index.columnIds()))
+                || table.foreignKeys().stream()
+                        .anyMatch(key -> hasFirstColumn(table, key.columnIds()))
+                || Hierarchy.lineage(table, schema).stream()
+                        .flatMap(each -> schema.referencesTo(each).stream())
+                        .anyMatch(each -> hasFirstColumn(each.table(), each.key().columnIds()));
+    }
+
+    /// Whether the first column of the table's primary key is among some columns.
+    private static boolean hasFirstColumn(TableDescriptor table, List<Integer> columnIds) {
+        return !table.hasHiddenRowId()
+                && columnIds.contains(table.primary().columnIds().getFirst());
+    }
+
     private void consider(TableDescriptor table) {
         TablePlacement options = optionsOf(table, schema);
         String zone = options.leaderZone();

@@ -31,7 +31,7 @@ public record TableBoundaries(Supplier<@Nullable Catalog> catalogs, PlacementCac
         if (!Objects.equals(placement.zoneAt(left.start()), placement.zoneAt(right.start()))) {
             return false;
         }
-        ReplicaPolicy replicas = TableReplicas.policyOf(catalog);
+        ReplicaPolicy replicas = placements.replicasOf(catalog);
         return replicas.replicasOf(new KeySpan(left.start(), left.end()))
                 == replicas.replicasOf(new KeySpan(right.start(), right.end()));
     }

@@ -16,6 +16,7 @@ import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 
 /// The storage parameter `replicas`. It is part of the table's descriptor, so it changes with the transaction and
@@ -46,30 +47,36 @@ public final class TableReplicas {
         return others(options).size() < options.size() ? 0 : current;
     }
 
+    static boolean exceedsDefault(TableDescriptor table) {
+        return table.replicas() > DEFAULT;
+    }
+
     /// The catalog gets as many replicas as any table, because no table can be used without it.
-    public static ReplicaPolicy policyOf(Catalog schema) {
+    ///
+    /// @param tables all that [exceed the default][#exceedsDefault]
+    static ReplicaPolicy policyOf(Collection<TableDescriptor> tables) {
         List<ReplicaPolicy.Rule> rules = new ArrayList<>();
-        for (TableDescriptor table : schema.tables()) {
-            if (table.replicas() > DEFAULT) {
-                for (KeyRange range : Keys.ofTable(table)) {
-                    rules.add(
-                            new ReplicaPolicy.Rule(
-                                    new KeySpan(range.start(), range.end()), table.replicas()));
-                }
+        for (TableDescriptor table : tables) {
+            for (KeyRange range : Keys.ofTable(table)) {
+                rules.add(
+                        new ReplicaPolicy.Rule(
+                                new KeySpan(range.start(), range.end()), table.replicas()));
             }
         }
         if (!rules.isEmpty()) {
             rules.add(
-                    new ReplicaPolicy.Rule(new KeySpan(ByteSlice.EMPTY, Keys.ROWS), maxOf(schema)));
+                    new ReplicaPolicy.Rule(new KeySpan(ByteSlice.EMPTY, Keys.ROWS), maxOf(tables)));
         }
         return new ReplicaPolicy(rules);
     }
 
     /// The most replicas that any data is to have.
     public static int maxOf(Catalog schema) {
-        return schema.tables().stream()
-                .mapToInt(TableDescriptor::replicas)
-                .reduce(DEFAULT, Math::max);
+        return maxOf(schema.tables());
+    }
+
+    private static int maxOf(Collection<TableDescriptor> tables) {
+        return tables.stream().mapToInt(TableDescriptor::replicas).reduce(DEFAULT, Math::max);
     }
 
     /// A temporary table is in no other node's schema, so placement would not see its parameter.

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
@@ -24,6 +25,7 @@ import io.quorate.sql.parse.ast.RoleStatement.Privilege;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -126,7 +128,10 @@ final class GrantTargets {
                         default -> throw unsupported(statement.kind(), statement.position());
                     };
             DdlErrors.requireSchema(name.last(), schema, 0);
-            Securable.all(schema).stream()
+            NamespaceDescriptor namespace = schema.namespace(name.last());
+            Collection<CatalogObject> members =
+                    namespace == null ? schema.all() : schema.referrersOf(namespace);
+            Securable.withPartitions(members.stream(), schema).stream()
                     .filter(each -> each.kind() == kind && each.namespace().equals(name.last()))
                     .filter(each ->
                             kind != Kind.FUNCTION

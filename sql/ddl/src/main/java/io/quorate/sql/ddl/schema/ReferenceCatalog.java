@@ -8,18 +8,16 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.ReferenceTable;
 import io.quorate.txn.internal.ReferenceTables;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Tells the transaction layer which keys belong to reference tables.
 public final class ReferenceCatalog implements ReferenceTables.Source {
     private final SchemaManager schemas;
+    private final TableSelection references = new TableSelection(TableDescriptor::isReference);
     private volatile @Nullable Derived last;
 
-    private record Derived(
-            Catalog catalog, Map<Long, ReferenceTable> byOid, ReferenceTables tables) {}
+    private record Derived(long version, ReferenceTables tables) {}
 
     public ReferenceCatalog(SchemaManager schemas) {
         this.schemas = schemas;
@@ -32,8 +30,8 @@ public final class ReferenceCatalog implements ReferenceTables.Source {
         if (catalog == null) {
             return ReferenceTables.NONE;
         }
-        if (known == null || known.catalog().version() != catalog.version()) {
-            known = derive(catalog, known);
+        if (known == null || known.version() != catalog.version()) {
+            known = derive(catalog);
             last = known;
         }
         return known.tables();
@@ -56,25 +54,18 @@ public final class ReferenceCatalog implements ReferenceTables.Source {
         }
     }
 
-    private static Derived derive(Catalog catalog, @Nullable Derived earlier) {
-        Map<Long, ReferenceTable> byOid = new TreeMap<>();
-        if (earlier == null) {
-            catalog.tables()
-                    .forEach(table -> byOid.compute(table.oid(), (_, _) -> definitionOf(table)));
-        } else {
-            byOid.putAll(earlier.byOid());
-            for (Change<Long, TableDescriptor> change :
-                    catalog.tablesChangedSince(earlier.catalog())) {
-                byOid.compute(change.key(), (_, _) -> definitionOf(change.after()));
-            }
-        }
-        return new Derived(catalog, byOid, new ReferenceTables(byOid.values()));
+    private Derived derive(Catalog catalog) {
+        return new Derived(
+                catalog.version(),
+                new ReferenceTables(
+                        references.in(catalog).stream().map(ReferenceCatalog::define).toList()));
     }
 
     private static @Nullable ReferenceTable definitionOf(@Nullable TableDescriptor table) {
-        if (table == null || !table.isReference()) {
-            return null;
-        }
+        return table != null && table.isReference() ? define(table) : null;
+    }
+
+    private static ReferenceTable define(TableDescriptor table) {
         return new ReferenceTable(
                 table.oid(),
                 table.name(),

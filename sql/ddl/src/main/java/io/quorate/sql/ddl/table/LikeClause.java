@@ -257,7 +257,8 @@ public final class LikeClause {
         if (!includes("COMMENTS")) {
             return;
         }
-        for (Map.Entry<CommentTarget, String> comment : schema.comments().entrySet()) {
+        for (Map.Entry<CommentTarget, String> comment :
+                schema.objects().commentsWithin(source.oid()).entrySet()) {
             CommentTarget target = copied(comment.getKey(), made);
             if (target != null) {
                 changes.comment(target, comment.getValue());

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.type;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -16,6 +17,7 @@ import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.Parser;
@@ -32,9 +34,13 @@ import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.tso.api.ClusterMeta;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /// ALTER DOMAIN. What a domain newly asks for must be true of the columns that are of it.
@@ -89,9 +95,30 @@ public final class DomainChanges {
     }
 
     private static List<TableDescriptor> usersOf(DomainType domain, Schema schema) {
-        return schema.tables().stream()
+        return candidates(domain, schema).stream()
                 .filter(table ->
                         table.columns().stream().anyMatch(column -> isOf(column, domain, schema)))
+                .toList();
+    }
+
+    /// The tables that may store values of the domain, also inside other types, in order of oid.
+    private static List<TableDescriptor> candidates(DomainType domain, Schema schema) {
+        Map<Long, CatalogObject> found = new TreeMap<>();
+        Deque<CatalogObject> pending = new ArrayDeque<>(List.of(domain));
+        while (!pending.isEmpty()) {
+            CatalogObject used = pending.remove();
+            for (CatalogObject user : schema.referrersOf(used)) {
+                boolean hasValues =
+                        used instanceof TypeDescriptor
+                                || EmbeddedTypes.in(user).contains(used.oid());
+                if (hasValues && found.putIfAbsent(user.oid(), user) == null) {
+                    pending.add(user);
+                }
+            }
+        }
+        return found.values().stream()
+                .filter(TableDescriptor.class::isInstance)
+                .map(TableDescriptor.class::cast)
                 .toList();
     }
 
@@ -140,7 +167,7 @@ public final class DomainChanges {
 
     /// As in PostgreSQL, the elements and fields of stored values are not validated.
     private static void refuseInsideColumns(DomainType domain, Schema schema) {
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : candidates(domain, schema)) {
             for (ColumnDescriptor column : table.visibleColumns()) {
                 if (DeclaredDomains.ofParts(column.type(), column.domain(), schema).stream()
                         .anyMatch(each -> each.oid() == domain.oid())) {

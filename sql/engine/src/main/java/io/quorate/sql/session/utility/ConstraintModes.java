@@ -51,10 +51,8 @@ final class ConstraintModes {
                         : List.of(name.qualifier().getLast());
         for (String candidate : schemas) {
             List<Long> found = new ArrayList<>();
-            for (TableDescriptor table : schema.tables()) {
-                if (table.schema().equals(candidate)) {
-                    addNamed(name.last(), table, deferred, found);
-                }
+            for (TableDescriptor table : schema.tablesWithConstraint(candidate, name.last())) {
+                addNamed(name.last(), table, deferred, found);
             }
             if (!found.isEmpty()) {
                 return withCopies(found, schema);
