@@ -97,6 +97,11 @@ public final class SimWorld implements AutoCloseable {
         return scheduler.steps();
     }
 
+    /// The virtual time so far in which no thread could run.
+    public long idleNanos() {
+        return nowNanos() - steps() * Scheduler.STEP_NANOS;
+    }
+
     /// Equal for two runs exactly if the same happened in both.
     public long traceHash() {
         return trace.hash();

@@ -23,6 +23,7 @@ public enum ClusterFeature {
     LONG_LEASE_GRACE(5, "a schema lease with a grace of a second"),
     REFERENCE_TABLES(5, "a reference table"),
     COMMIT_NOTICES(5, "a notice of a commit"),
+    ANNOUNCED_ROWS(5, "an announcement of a schema version with its rows"),
     ;
 
     private final int since;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// from the seed.
 public final class Scheduler {
     /// What a step costs in virtual time, so that code which spins makes time pass.
-    private static final long STEP_NANOS = 500;
+    public static final long STEP_NANOS = 500;
 
     private static final int STACKS_SHOWN_MAX = 40;
 

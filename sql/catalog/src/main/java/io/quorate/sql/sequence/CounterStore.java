@@ -16,6 +16,7 @@ import io.quorate.txn.internal.NodeTransactions;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the counters of sequences, each time in a transaction of its own.
@@ -72,9 +73,7 @@ public final class CounterStore {
 
     /// Deletes a counter that no committed sequence has any more.
     public void delete(long oid) {
-        while (!compareAndSet(oid, read(oid).counter(), null)) {
-            Cancellation.check();
-        }
+        setIf(oid, _ -> true, null);
     }
 
     Reading read(long oid) {
@@ -88,6 +87,11 @@ public final class CounterStore {
 
     /// True if the counter is `wanted` now; false if it has become something else.
     boolean compareAndSet(long oid, @Nullable Counter expected, @Nullable Counter wanted) {
+        return setIf(oid, found -> Objects.equals(found, expected), wanted);
+    }
+
+    private boolean setIf(
+            long oid, Predicate<@Nullable Counter> isExpected, @Nullable Counter wanted) {
         for (int attempt = 1; ; attempt++) {
             InternalTransaction transaction = transactions.begin(OPTIONS);
             try {
@@ -96,7 +100,7 @@ public final class CounterStore {
                     noteWrite(transaction.start());
                     return true;
                 }
-                if (!Objects.equals(found, expected)) {
+                if (!isExpected.test(found)) {
                     return false;
                 }
                 if (wanted == null) {

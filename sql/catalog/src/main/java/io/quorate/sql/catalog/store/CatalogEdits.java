@@ -8,7 +8,6 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -18,12 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// The catalog rows that one transaction changes, kept in memory until it commits.
 public final class CatalogEdits {
     /// A node that missed more versions than this reads the whole catalog.
-    private static final int VERSIONS_NOTED = 1_000;
+    static final int VERSIONS_NOTED = 1_000;
 
     private static final int FORM = 1;
     private static final long EDIT_BYTES = 128;
 
     private final List<Edit> log = new ArrayList<>();
+
+    /// @param value null if the row is deleted
+    public record Row(ByteSlice key, @Nullable ByteSlice value) {}
 
     /// @param value null to delete the row
     /// @param bytes of this edit and all before it
@@ -52,9 +54,11 @@ public final class CatalogEdits {
         log.subList(size, log.size()).clear();
     }
 
-    /// The last edit of each row.
-    Collection<Edit> rows() {
-        return lastByKey().values();
+    /// The last edit of each row, in order of keys.
+    public List<Row> rows() {
+        return lastByKey().values().stream()
+                .map(edit -> new Row(edit.key(), edit.value()))
+                .toList();
     }
 
     private SortedMap<ByteSlice, Edit> lastByKey() {

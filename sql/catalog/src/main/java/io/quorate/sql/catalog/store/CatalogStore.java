@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Descriptors in the key space, under `m`: the schema's version, then one key per object, comment and
@@ -60,10 +61,10 @@ public final class CatalogStore {
         return List.copyOf(ranges);
     }
 
-    /// A catalog with uncommitted rows on top, under the same version.
-    public Catalog apply(CatalogEdits edits, Catalog base) {
+    /// A catalog with other rows on top, under the same version.
+    public Catalog apply(List<CatalogEdits.Row> rows, Catalog base) {
         StoredCatalog objects = new StoredCatalog(base, base);
-        edits.rows().forEach(row -> objects.take(row.key(), row.value()));
+        rows.forEach(row -> objects.take(row.key(), row.value()));
         return objects.catalog(base.version());
     }
 
@@ -161,6 +162,16 @@ public final class CatalogStore {
     /// The catalog in the transaction's snapshot, read as what changed since a version that is known. The
     /// transaction has changed none of it.
     public Catalog load(InternalTransaction transaction, @Nullable Catalog known) {
+        return load(transaction, known, () -> transaction);
+    }
+
+    /// The same, but also reads only the differences if the known version is newer than the snapshot.
+    ///
+    /// @param present gives a reader whose snapshot has the known version or a later one
+    public Catalog load(
+            InternalTransaction transaction,
+            @Nullable Catalog known,
+            Supplier<InternalTransaction> present) {
         if (known == null) {
             return load(transaction);
         }
@@ -168,41 +179,25 @@ public final class CatalogStore {
         if (version == known.version()) {
             return known;
         }
-        Set<ByteSlice> changed = changed(transaction, known.version(), version);
-        if (changed == null) {
+        boolean isOlder = version < known.version();
+        Set<ByteSlice> changed =
+                isOlder
+                        ? changed(present.get(), version, known.version())
+                        : changed(transaction, known.version(), version);
+        // An initial database has no row before its first change, which would read as a drop.
+        if (changed == null || (isOlder && changed.stream().anyMatch(CatalogRow.DATABASES::has))) {
             return loadWhole(transaction, known);
         }
-        return loadChanged(transaction, known, changed, version);
-    }
-
-    /// As [#load(InternalTransaction, Catalog)], for a caller that expects the version after the known one: its changed keys are
-    /// read together with the version, which saves a round trip and a scan.
-    public Catalog loadNext(InternalTransaction transaction, Catalog known) {
-        long next = known.version() + 1;
-        ByteSlice changesKey = CatalogRow.CHANGES.key(next);
-        Map<ByteSlice, ByteSlice> found =
-                transaction.statement().get(List.of(changesKey, VERSION_KEY));
-        ByteSlice changes = found.get(changesKey);
-        ByteSlice stored = found.get(VERSION_KEY);
-        if (changes == null || stored == null || version(stored) != next) {
-            return load(transaction, known);
-        }
-        return loadChanged(transaction, known, new TreeSet<>(CatalogEdits.readKeys(changes)), next);
-    }
-
-    private static Catalog loadChanged(
-            InternalTransaction transaction, Catalog known, Set<ByteSlice> changed, long version) {
         StoredCatalog objects = new StoredCatalog(known, known);
-        var values = transaction.statement().get(List.copyOf(changed));
+        Map<ByteSlice, ByteSlice> values = transaction.statement().get(List.copyOf(changed));
         changed.forEach(key -> objects.take(key, values.get(key)));
         return objects.catalog(version);
     }
 
-    /// The keys that changed between two versions; null if not all of that is noted, as where the newer one
-    /// comes first.
+    /// The keys that changed between two versions; null if not all of that is noted.
     private static @Nullable Set<ByteSlice> changed(
             InternalTransaction transaction, long from, long until) {
-        if (until < from) {
+        if (until - from > CatalogEdits.VERSIONS_NOTED) {
             return null;
         }
         Set<ByteSlice> changed = new TreeSet<>();

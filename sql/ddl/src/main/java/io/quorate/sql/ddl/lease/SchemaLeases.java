@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.StripedLock;
@@ -52,6 +53,10 @@ public final class SchemaLeases {
     private final TreeMap<Long, Timestamp> leases = new TreeMap<>(); // guarded by lock
 
     private long droppedBelow; // guarded by lock
+
+    /// Completed and replaced whenever leases are dropped.
+    private Promise<Boolean> nextDrop = new Promise<>(); // guarded by lock
+
     private volatile @Nullable Catalog current;
 
     /// No node has, nor ever gets again, a lease on a version below this one.
@@ -111,6 +116,21 @@ public final class SchemaLeases {
             transferTo(release);
         }
         return isGivenUp;
+    }
+
+    /// If commits in flight keep a lease below `version`, waits until the last of them drops it.
+    void awaitDropBelow(long version, long timeoutNanos) {
+        Promise<Boolean> drop;
+        lock.lockAll();
+        try {
+            if (leases.headMap(version).isEmpty()) {
+                return;
+            }
+            drop = nextDrop;
+        } finally {
+            lock.unlockAll();
+        }
+        drop.await(env, timeoutNanos);
     }
 
     /// Transfers the leases of nodes that have [given them up][#giveUpBelow]. A failure leaves them to expire.
@@ -291,6 +311,8 @@ public final class SchemaLeases {
         }
         leases.headMap(oldest).clear();
         droppedBelow = Math.max(droppedBelow, oldest);
+        nextDrop.complete(true);
+        nextDrop = new Promise<>();
         return oldest;
     }
 

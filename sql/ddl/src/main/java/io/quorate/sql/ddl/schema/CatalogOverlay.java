@@ -26,6 +26,9 @@ public final class CatalogOverlay {
 
     private record Applied(Catalog working, Catalog other, Catalog result) {}
 
+    /// A version of the catalog, and the edits that make it from the one before.
+    record NewVersion(Catalog catalog, CatalogEdits edits) {}
+
     CatalogOverlay(CatalogStore store, Catalog base) {
         this.store = store;
         this.base = base;
@@ -48,7 +51,7 @@ public final class CatalogOverlay {
         }
         Applied last = applied;
         if (last == null || last.working() != working || last.other() != other) {
-            last = new Applied(working, other, store.apply(edits, other));
+            last = new Applied(working, other, store.apply(edits.rows(), other));
             applied = last;
         }
         return last.result();
@@ -120,14 +123,14 @@ public final class CatalogOverlay {
     /// The caller has made sure that the changes since the old base do not conflict with these.
     void rebase(Catalog newer) {
         base = newer;
-        working = isEmpty() ? newer : store.apply(edits, newer);
+        working = isEmpty() ? newer : store.apply(edits.rows(), newer);
     }
 
     /// Writes the changes as the version after the base, and returns that version.
     ///
     /// @param readAt when the base was the newest version
-    Catalog writeTo(InternalTransaction transaction, Timestamp readAt, int clusterVersion) {
+    NewVersion writeTo(InternalTransaction transaction, Timestamp readAt, int clusterVersion) {
         edits.writeTo(transaction, base.version() + 1, readAt, clusterVersion);
-        return working.withVersion(base.version() + 1);
+        return new NewVersion(working.withVersion(base.version() + 1), edits);
     }
 }

@@ -2,8 +2,8 @@ package io.quorate.sql.ddl.schema;
 
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.version.ClusterFeature;
-import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.ddl.schema.CatalogOverlay.NewVersion;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ public final class SchemaCommit {
     private final OldCounters oldCounters = new OldCounters();
 
     /// The version that the commit writes.
-    private @Nullable Catalog result;
+    private @Nullable NewVersion result;
 
     SchemaCommit(
             SchemaManager manager,
@@ -93,11 +93,11 @@ public final class SchemaCommit {
     public void afterCommit() {
         publisher.unlockVersion();
         memory.release();
-        Catalog committed = result;
+        NewVersion committed = result;
         if (committed != null) {
             manager.announce(committed);
             changes.locks().noteCommitted();
-            oldCounters.delete(manager.counters(), committed, changes.temporary());
+            oldCounters.delete(manager.counters(), committed.catalog(), changes.temporary());
         }
         changes.locks().tryUnblock();
     }

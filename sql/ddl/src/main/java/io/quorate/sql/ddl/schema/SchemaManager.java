@@ -1,12 +1,7 @@
 package io.quorate.sql.ddl.schema;
 
-import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network.CallResult;
-import io.quorate.common.env.Network.Service;
-import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
@@ -15,9 +10,13 @@ import io.quorate.common.internal.Periodic.Option;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
+import io.quorate.sql.catalog.store.CatalogEdits;
 import io.quorate.sql.catalog.store.CatalogStore;
+import io.quorate.sql.ddl.lease.Announcements;
+import io.quorate.sql.ddl.lease.Announcements.Announcement;
 import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.ddl.schema.CatalogOverlay.NewVersion;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.sequence.CounterStore;
 import io.quorate.tso.api.ClusterMeta;
@@ -30,10 +29,7 @@ import io.quorate.txn.api.PageLoader;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -46,18 +42,9 @@ public final class SchemaManager {
     private static final Logger log = LoggerFactory.getLogger(SchemaManager.class);
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final long RENEW_NANOS = SECOND_NANOS;
-    private static final long CALL_NANOS = 2 * SECOND_NANOS;
     private static final long POLL_NANOS_MIN = 1_000_000L;
     private static final long POLL_NANOS_MAX = 200_000_000L;
-
-    /// How long a new version waits for the nodes' answers before it asks the oracle about their leases.
-    private static final long NOTIFY_NANOS = 100_000_000L;
-
     private static final int LEASE_TRIES = 3;
-
-    private static final Service<Long, Boolean> CHANGED =
-            new Service<>(
-                    "schema-changed-delegating", Codecs.of(Long.class), Codecs.of(Boolean.class));
 
     private final Env env;
     private final NodeTransactions transactions;
@@ -65,6 +52,7 @@ public final class SchemaManager {
     private final ClusterMeta meta;
     private final CatalogStore store;
     private final SchemaLeases leases;
+    private final Announcements announcements;
     private final Supplier<SessionLocks> backgroundLocks;
 
     /// Of a recent catalog; others are measured from it.
@@ -89,11 +77,12 @@ public final class SchemaManager {
         this.meta = meta;
         this.store = store;
         this.leases = new SchemaLeases(env, oracle, meta);
+        announcements = new Announcements(env, leases);
     }
 
     /// Serves the other nodes' announcements and keeps the lease alive from now on.
     public void start() {
-        env.network().serve(CHANGED, (_, version) -> learn(version));
+        announcements.serve(this::learn);
         renewal.start(RENEW_NANOS, this::renewOrReload);
     }
 
@@ -159,9 +148,9 @@ public final class SchemaManager {
         CatalogStore.forEachVersion(transactions, since, until, tables, databases);
     }
 
-    /// @param known an earlier version, so that only the differences are read
+    /// @param known another committed version, so that only the differences are read
     public Catalog catalogAt(InternalTransaction transaction, @Nullable Catalog known) {
-        Catalog loaded = store.load(transaction, known);
+        Catalog loaded = store.load(transaction, known, () -> readAt(oracle.next()));
         if (installIfNewer(loaded)) {
             leases.transferOld();
         }
@@ -210,7 +199,13 @@ public final class SchemaManager {
     private void awaitLeasesBelow(long version, long timeoutNanos) {
         Backoff backoff = new Backoff(env, POLL_NANOS_MIN, POLL_NANOS_MAX);
         List<OldLease> old = meta.raiseMinimumSchemaVersion(version);
-        while (!old.isEmpty()) {
+        if (!old.isEmpty()) {
+            // Another session may still be announcing it. Asking is quicker than polling.
+            announcements.send(
+                    new Announcement(version, null),
+                    old.stream().map(OldLease::node).distinct().toList());
+        }
+        while (!old.isEmpty() && !leases.isEveryoneAt(version)) {
             if (backoff.spentNanos() > timeoutNanos) {
                 List<String> nodes =
                         old.stream()
@@ -233,90 +228,63 @@ public final class SchemaManager {
 
     /// Tells every node, this one included, of a schema that was just committed here. Returns when all
     /// of them work with it, or have lost their leases; where the caller's work is cancelled, when this one does.
-    void announce(Catalog committed) {
-        install(committed);
+    void announce(NewVersion committed) {
+        install(committed.catalog());
         Cancellation.seeThrough(env, "spread-schema", () -> awaitPublished(committed));
     }
 
     /// The change is committed, so an unreachable oracle delays the answer and does not fail it.
-    private void awaitPublished(Catalog committed) {
+    private void awaitPublished(NewVersion committed) {
+        long version = committed.catalog().version();
         while (!isStopped()) {
             try {
                 spread(committed);
-                awaitEveryoneAt(committed.version(), Long.MAX_VALUE);
+                awaitEveryoneAt(version, Long.MAX_VALUE);
                 return;
             } catch (QuorateException unreachable) {
                 log.info(
                         "schema not yet published version={} reason=\"{}\"",
-                        committed.version(),
+                        version,
                         unreachable.message());
                 env.tasks().sleepNanos(RENEW_NANOS);
             }
         }
     }
 
-    /// Installs a version that was just committed here, and tells the other nodes. The leases of all that answer in time are
-    /// transferred in one entry of the oracle's log.
-    void spread(Catalog committed) {
-        long version = committed.version();
-        install(committed);
-        Map<NodeId, Promise<Boolean>> answers = new LinkedHashMap<>();
-        for (NodeId node : meta.nodes()) {
-            if (!node.equals(env.node())) {
-                Promise<Boolean> answer = new Promise<>();
-                answers.put(node, answer);
-                env.tasks().start("announce-schema", () -> tell(node, version, answer));
-            }
-        }
-        List<NodeId> ready = new ArrayList<>();
-        if (leases.giveUpBelow(version)) {
-            ready.add(env.node());
-        }
-        long deadline = env.clock().nanos() + NOTIFY_NANOS;
-        answers.forEach((node, answer) -> {
-            answer.await(env, Math.max(0, deadline - env.clock().nanos()));
-            answer.complete(false);
-            if (Boolean.TRUE.equals(answer.peek())) {
-                ready.add(node);
-            }
-        });
-        if (!ready.isEmpty()) {
-            leases.transfer(ready, version);
-        }
+    /// Installs a version that was just committed here, and tells the other nodes.
+    void spread(NewVersion committed) {
+        install(committed.catalog());
+        announcements.send(
+                Announcement.of(committed.catalog().version(), committed.edits()), meta.nodes());
     }
 
-    /// @param answer whether the node leaves the transfer of its leases to this one; completed already if it is too late
-    private void tell(NodeId node, long version, Promise<Boolean> answer) {
-        boolean isLeftHere =
-                env.network().call(node, CHANGED, version, CALL_NANOS)
-                                instanceof CallResult.Answered<Boolean>(Boolean hasGivenUp)
-                        && hasGivenUp;
-        answer.complete(isLeftHere);
-        if (isLeftHere && !Boolean.TRUE.equals(answer.peek())) {
-            leases.transfer(List.of(node), version);
-        }
-    }
-
-    /// Loads `version` unless this node has it. The caller is to transfer this node's leases if the answer is true.
-    private boolean learn(long version) {
-        return load(version) && leases.giveUpBelow(version);
-    }
-
-    /// Leaves the old leases as they are.
-    private boolean load(long version) {
+    /// Installs an announced version unless this node has it. Leaves the old leases as they are.
+    private boolean learn(Announcement announcement) {
         try {
-            if (catalog().version() < version) {
-                InternalTransaction transaction = begin(true);
-                try {
-                    installIfNewer(store.loadNext(transaction, catalog()));
-                } finally {
-                    transaction.rollback();
-                }
+            Catalog known = catalog();
+            if (known.version() < announcement.version()) {
+                installIfNewer(catalogOf(announcement, known));
             }
             return true;
         } catch (QuorateException unreachable) {
             log.debug("schema not loaded reason=\"{}\"", unreachable.message());
             return false;
+        }
+    }
+
+    /// The announced version or a later one. Always draws a timestamp, because some statements read at the node's last one,
+    /// and must find there the rows that were committed with their schema.
+    private Catalog catalogOf(Announcement announcement, Catalog known) {
+        List<CatalogEdits.Row> rows = announcement.rows();
+        if (rows != null && announcement.version() == known.version() + 1) {
+            oracle.next();
+            return store.apply(rows, known).withVersion(announcement.version());
+        }
+        InternalTransaction transaction = begin(true);
+        try {
+            return store.load(transaction, known);
+        } finally {
+            transaction.rollback();
         }
     }
 

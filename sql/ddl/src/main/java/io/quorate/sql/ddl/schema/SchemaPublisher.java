@@ -6,6 +6,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.schema.CatalogOverlay.NewVersion;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.LockTag;
@@ -102,14 +103,14 @@ public final class SchemaPublisher {
                 return overlay.base();
             }
             awaitEveryoneAt(overlay.base().version());
-            Catalog result =
+            NewVersion result =
                     overlay.writeTo(
                             transaction,
                             transaction.statement().readTimestamp(),
                             manager.env().clusterVersion());
             transaction.commit(Timestamp.MAX);
             manager.spread(result);
-            return result;
+            return result.catalog();
         } catch (QuorateException failed) {
             // The client's own transaction is not in doubt, whatever became of this one.
             throw failed.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN
