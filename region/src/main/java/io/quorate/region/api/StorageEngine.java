@@ -32,6 +32,11 @@ public interface StorageEngine extends Closeable {
     /// Says that many of the keys from `lower` (inclusive) to `upper` (exclusive) were just deleted one by one.
     default void markGarbage(Family family, ByteSlice lower, ByteSlice upper) {}
 
+    /// The same for any number of keys, which had about so many bytes with their values.
+    default void markGarbage(Family family, ByteSlice lower, ByteSlice upper, long bytes) {
+        markGarbage(family, lower, upper);
+    }
+
     /// Whether deleted data waits for [#reclaimSpace].
     default boolean hasGarbage() {
         return false;

@@ -4,9 +4,11 @@ import io.quorate.common.bytes.ByteSlice;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,7 @@ final class RangeSizes {
     private final Map<String, Double> ratiosByName = new ConcurrentHashMap<>();
     private volatile Listing listing = new Listing(-1, List.of());
 
-    /// The files at one version of RocksDB's state. Its own lookup of properties by range is broken in Java.
+    /// The files at one version of RocksDB's state, level by level. Its own lookup of properties by range is broken in Java.
     private record Listing(long version, List<Sst> files) {
         List<Sst> overlapping(ByteSlice lower, ByteSlice upper) {
             return files.stream()
@@ -47,7 +49,12 @@ final class RangeSizes {
     }
 
     private record Sst(
-            String directory, String name, ByteSlice first, ByteSlice last, long bytes) {}
+            String directory,
+            String name,
+            int level,
+            ByteSlice first,
+            ByteSlice last,
+            long bytes) {}
 
     /// @param readerOptions without a cache or a filter
     RangeSizes(RocksDB db, ColumnFamilyHandle family, Options readerOptions) {
@@ -68,9 +75,32 @@ final class RangeSizes {
         }
     }
 
+    /// About how many bytes, before compression, a compaction of a range reads: the files that overlap it, and for each of those
+    /// the files of the next level that it overlaps. The latter are left out for level 0, which RocksDB soon merges anyway.
+    long compactionBytes(ByteSlice lower, ByteSlice upper) throws RocksDBException {
+        long version = version();
+        Listing known = listing;
+        Listing current = known.version() == version ? known : list(version);
+        Set<Sst> inputs = new LinkedHashSet<>();
+        for (Sst file : current.overlapping(lower, upper)) {
+            inputs.add(file);
+            if (file.level() > 0 && file.level() < current.files().getLast().level()) {
+                current.overlapping(file.first(), file.last().successor()).stream()
+                        .filter(below -> below.level() == file.level() + 1)
+                        .forEach(inputs::add);
+            }
+        }
+        List<Sst> files = List.copyOf(inputs);
+        return (long) (bytesOf(files) * meanRatio(files).orElse(1));
+    }
+
+    private long version() throws RocksDBException {
+        return db.getLongProperty(family, "rocksdb.current-super-version-number");
+    }
+
     private double ratio(ByteSlice lower, ByteSlice upper, long storedBytes)
             throws RocksDBException {
-        long version = db.getLongProperty(family, "rocksdb.current-super-version-number");
+        long version = version();
         Listing known = listing;
         List<Sst> files = known.overlapping(lower, upper);
         boolean isUsable =
@@ -135,6 +165,7 @@ final class RangeSizes {
                         new Sst(
                                 file.path(),
                                 file.fileName(),
+                                level.level(),
                                 ByteSlice.wrap(file.smallestKey()),
                                 ByteSlice.wrap(file.largestKey()),
                                 file.size()));

@@ -135,7 +135,11 @@ public final class RocksEngine implements StorageEngine {
         unlogged = own(owned, new WriteOptions().setDisableWAL(true));
         newest = own(owned, new ReadOptions());
         persistedOnly = own(owned, new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER));
-        reclaimer = own(owned, new SpaceReclaimer(this, db, backlog.fileBytes()));
+        reclaimer =
+                own(
+                        owned,
+                        new SpaceReclaimer(
+                                this, db, backlog.fileBytes(), errors.home()::freeBytes));
         mergers =
                 handles.stream()
                         .map(handle ->
@@ -245,7 +249,7 @@ public final class RocksEngine implements StorageEngine {
                             unlogged,
                             lower.asReadOnlyArray(),
                             end.asReadOnlyArray()));
-            reclaimer.add(family, lower, end, isDiscarded);
+            reclaimer.addRange(family, lower, end, isDiscarded);
             freeIdle();
         } catch (RocksDBException e) {
             throw failed("delete from", e);
@@ -287,9 +291,14 @@ public final class RocksEngine implements StorageEngine {
 
     @Override
     public void markGarbage(Family family, ByteSlice lower, ByteSlice upper) {
+        markGarbage(family, lower, upper, Long.MAX_VALUE);
+    }
+
+    @Override
+    public void markGarbage(Family family, ByteSlice lower, ByteSlice upper, long bytes) {
         enter();
         try {
-            reclaimer.add(family, lower, upper, false);
+            reclaimer.addKeys(family, lower, upper, bytes);
         } finally {
             leave();
         }
@@ -430,6 +439,11 @@ public final class RocksEngine implements StorageEngine {
     /// About how many bytes a range has before compression, deleted keys included.
     long storedBytes(Family family, ByteSlice lower, ByteSlice upper) throws RocksDBException {
         return sizes.get(family.ordinal()).estimate(lower, upper);
+    }
+
+    /// See [RangeSizes#compactionBytes].
+    long compactionBytes(Family family, ByteSlice lower, ByteSlice upper) throws RocksDBException {
+        return sizes.get(family.ordinal()).compactionBytes(lower, upper);
     }
 
     @Override

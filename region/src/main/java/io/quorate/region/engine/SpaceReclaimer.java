@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
@@ -23,6 +24,9 @@ import org.rocksdb.TableProperties;
 
 /// Compacts the key ranges in which much was deleted. RocksDB by itself frees their space only when later writes push
 /// the tombstones down, which in a dropped table never happens.
+///
+/// A compaction rewrites whole files. It is deferred until enough garbage has accumulated in them, so that its work is
+/// proportional to what was deleted.
 final class SpaceReclaimer implements AutoCloseable {
     /// Less is not worth rewriting the files around it.
     private static final long GARBAGE_BYTES_MIN = 256 << 10;
@@ -30,36 +34,59 @@ final class SpaceReclaimer implements AutoCloseable {
     /// A large store has more levels and larger files to rewrite, so the minimum grows to this part of it.
     private static final long STORE_SHARE = 1 << 17;
 
+    /// A compaction may read this many bytes for each byte of garbage.
+    private static final int READ_PER_GARBAGE_BYTE = 4;
+
+    /// With less free space, nothing is deferred. It is twice the most at which a disk counts as full.
+    private static final long AMPLE_FREE_BYTES = 1L << 30;
+
+    /// Beyond this many deferred ranges, those with the least garbage are left to RocksDB.
+    private static final int DEFERRED_MAX = 256;
+
     /// After a restart, a file's deletions are compacted if they are this part of the records that they overlap.
     private static final int DELETED_SHARE = 8;
 
     private final RocksEngine engine;
     private final RocksDB db;
     private final long fileBytes;
+    private final LongSupplier freeBytes;
     private final CompactRangeOptions options;
 
     /// Any thread adds; the reclaiming thread removes what is done.
-    private final Queue<Garbage> pending = new ConcurrentLinkedQueue<>();
+    private final Queue<Deletion> pending = new ConcurrentLinkedQueue<>();
+
+    /// What was not worth a compaction yet. Replaced by the reclaiming thread.
+    private volatile List<Garbage> deferred = List.of();
 
     /// Whether the files that were there at the start have been looked at. Owned by the reclaiming thread.
     private boolean hasRecovered;
 
     /// @param sequence snapshots before it still see the data
     /// @param isDiscarded whether nobody asks for any key of the range again
-    private record Garbage(
-            Family family, ByteSlice lower, ByteSlice upper, long sequence, boolean isDiscarded) {
-        Garbage extendedTo(ByteSlice end) {
-            return end.compareTo(upper) <= 0
-                    ? this
-                    : new Garbage(family, lower, end, sequence, isDiscarded);
+    private record Deletion(Garbage garbage, long sequence, boolean isDiscarded) {}
+
+    /// @param bytes how much of the range is deleted, before compression
+    private record Garbage(Family family, ByteSlice lower, ByteSlice upper, long bytes) {
+        /// @param next does not begin before this one
+        Garbage joinedWith(Garbage next) {
+            ByteSlice end = next.upper.compareTo(upper) > 0 ? next.upper : upper;
+            return new Garbage(family, lower, end, bytes + next.bytes);
+        }
+
+        boolean contains(Garbage other) {
+            return family == other.family
+                    && lower.compareTo(other.lower) <= 0
+                    && other.upper.compareTo(upper) <= 0;
         }
     }
 
     /// @param fileBytes the usual size of a file
-    SpaceReclaimer(RocksEngine engine, RocksDB db, long fileBytes) {
+    /// @param freeBytes of the disk
+    SpaceReclaimer(RocksEngine engine, RocksDB db, long fileBytes, LongSupplier freeBytes) {
         this.engine = engine;
         this.db = db;
         this.fileBytes = fileBytes;
+        this.freeBytes = freeBytes;
         options =
                 new CompactRangeOptions()
                         .setExclusiveManualCompaction(false)
@@ -68,13 +95,27 @@ final class SpaceReclaimer implements AutoCloseable {
                         .setCanceled(false);
     }
 
-    /// After the deletions were written.
-    void add(Family family, ByteSlice lower, ByteSlice upper, boolean isDiscarded) {
-        pending.add(new Garbage(family, lower, upper, db.getLatestSequenceNumber(), isDiscarded));
+    /// Reports that about all keys of a range were just deleted.
+    void addRange(Family family, ByteSlice lower, ByteSlice upper, boolean isDiscarded) {
+        add(new Garbage(family, lower, upper, Long.MAX_VALUE), isDiscarded);
     }
 
+    /// Reports that keys and values of so many bytes were just deleted in a range.
+    void addKeys(Family family, ByteSlice lower, ByteSlice upper, long bytes) {
+        add(new Garbage(family, lower, upper, bytes), false);
+    }
+
+    private void add(Garbage garbage, boolean isDiscarded) {
+        pending.add(new Deletion(garbage, db.getLatestSequenceNumber(), isDiscarded));
+    }
+
+    /// Whether [#run] has anything to look at.
     boolean hasGarbage() {
-        return !pending.isEmpty();
+        return !pending.isEmpty() || (!deferred.isEmpty() && isShortOfSpace());
+    }
+
+    private boolean isShortOfSpace() {
+        return freeBytes.getAsLong() < AMPLE_FREE_BYTES;
     }
 
     /// Reclaims what no open snapshot sees. After a failure the next call tries again.
@@ -85,28 +126,16 @@ final class SpaceReclaimer implements AutoCloseable {
             }
             hasRecovered = true;
         }
-        List<Garbage> known = List.copyOf(pending);
+        if (!hasGarbage()) {
+            return;
+        }
+        List<Deletion> known = List.copyOf(pending);
         long oldest =
                 db.getLongProperty("rocksdb.num-snapshots") == 0
                         ? Long.MAX_VALUE
                         : db.getLongProperty("rocksdb.oldest-snapshot-sequence");
-        List<Garbage> due = known.stream().filter(each -> each.sequence() <= oldest).toList();
-        List<Garbage> worthwhile = worthCompacting(due);
-        if (!worthwhile.isEmpty()) {
-            // No file goes before its deletion is durable.
-            engine.flush();
-            // Deleting files takes no room, and makes some for the compactions.
-            for (Garbage range : joined(due.stream().filter(Garbage::isDiscarded).toList(), 0)) {
-                engine.deleteFilesIfEmpty(range.family(), range.lower(), range.upper());
-            }
-            for (Garbage range : worthwhile) {
-                db.compactRange(
-                        engine.handle(range.family()),
-                        range.lower().asReadOnlyArray(),
-                        range.upper().asReadOnlyArray(),
-                        options);
-            }
-        }
+        List<Deletion> due = known.stream().filter(each -> each.sequence() <= oldest).toList();
+        reclaim(due);
         due.forEach(pending::remove);
     }
 
@@ -120,16 +149,87 @@ final class SpaceReclaimer implements AutoCloseable {
         options.close();
     }
 
-    private List<Garbage> worthCompacting(List<Garbage> ranges) throws RocksDBException {
-        List<Garbage> worthwhile = new ArrayList<>();
+    private void reclaim(List<Deletion> due) throws RocksDBException {
+        List<Garbage> all = new ArrayList<>(deferred);
+        List<Garbage> discarded = new ArrayList<>();
+        for (Deletion deletion : due) {
+            all.add(stillStored(deletion.garbage()));
+            if (deletion.isDiscarded()) {
+                discarded.add(all.getLast());
+            }
+        }
+        List<Garbage> ranges = new ArrayList<>();
+        for (Garbage range : joined(all, 0)) {
+            ranges.add(stillStored(range));
+        }
         long storeBytes = db.getAggregatedLongProperty("rocksdb.live-sst-files-size");
-        for (Garbage range : joined(ranges, fileBytes)) {
-            if (engine.storedBytes(range.family(), range.lower(), range.upper())
-                    >= Math.max(GARBAGE_BYTES_MIN, storeBytes / STORE_SHARE)) {
-                worthwhile.add(range);
+        long bytesMin = Math.max(GARBAGE_BYTES_MIN, storeBytes / STORE_SHARE);
+        boolean isUrgent = isShortOfSpace();
+        List<Garbage> worthwhile = worthCompacting(ranges, bytesMin, isUrgent);
+        free(
+                joined(discarded, 0).stream().filter(range -> range.bytes() >= bytesMin).toList(),
+                worthwhile);
+        deferred = isUrgent ? List.of() : largestOutside(ranges, worthwhile);
+    }
+
+    /// Limits the garbage to the size of its range. RocksDB's own compactions may have removed some of it.
+    private Garbage stillStored(Garbage range) throws RocksDBException {
+        long stored = engine.storedBytes(range.family(), range.lower(), range.upper());
+        return new Garbage(
+                range.family(), range.lower(), range.upper(), Math.min(range.bytes(), stored));
+    }
+
+    /// Ranges that share files are compacted together if that pays. Otherwise each is judged by itself.
+    private List<Garbage> worthCompacting(List<Garbage> ranges, long bytesMin, boolean isUrgent)
+            throws RocksDBException {
+        List<Garbage> worthwhile = new ArrayList<>();
+        for (Garbage group : joined(ranges, fileBytes)) {
+            if (group.bytes() >= bytesMin && (isUrgent || paysForCompaction(group))) {
+                worthwhile.add(group);
+                continue;
+            }
+            for (Garbage range : ranges) {
+                if (group.contains(range)
+                        && range.bytes() >= bytesMin
+                        && paysForCompaction(range)) {
+                    worthwhile.add(range);
+                }
             }
         }
         return worthwhile;
+    }
+
+    private boolean paysForCompaction(Garbage range) throws RocksDBException {
+        return range.bytes() * READ_PER_GARBAGE_BYTE
+                >= engine.compactionBytes(range.family(), range.lower(), range.upper());
+    }
+
+    private void free(List<Garbage> discarded, List<Garbage> compacted) throws RocksDBException {
+        if (discarded.isEmpty() && compacted.isEmpty()) {
+            return;
+        }
+        // No file goes before its deletion is durable.
+        engine.flush();
+        // Deleting files takes no room, and makes some for the compactions.
+        for (Garbage range : discarded) {
+            engine.deleteFilesIfEmpty(range.family(), range.lower(), range.upper());
+        }
+        for (Garbage range : compacted) {
+            db.compactRange(
+                    engine.handle(range.family()),
+                    range.lower().asReadOnlyArray(),
+                    range.upper().asReadOnlyArray(),
+                    options);
+        }
+    }
+
+    private static List<Garbage> largestOutside(List<Garbage> ranges, List<Garbage> compacted) {
+        return ranges.stream()
+                .filter(range -> range.bytes() > 0)
+                .filter(range -> compacted.stream().noneMatch(done -> done.contains(range)))
+                .sorted(Comparator.comparingLong(Garbage::bytes).reversed())
+                .limit(DEFERRED_MAX)
+                .toList();
     }
 
     /// Joins the ranges that touch, and those with less than `gapBytes` of data between them, which share files.
@@ -139,7 +239,7 @@ final class SpaceReclaimer implements AutoCloseable {
         List<Garbage> joined = new ArrayList<>();
         for (Garbage next : sorted) {
             if (!joined.isEmpty() && isNear(joined.getLast(), next, gapBytes)) {
-                joined.add(joined.removeLast().extendedTo(next.upper()));
+                joined.add(joined.removeLast().joinedWith(next));
             } else {
                 joined.add(next);
             }
@@ -179,7 +279,7 @@ final class SpaceReclaimer implements AutoCloseable {
             long deletions = table.getNumDeletions() - table.getNumRangeDeletions();
             if (2 * deletions > table.getNumEntries()
                     && deletions * DELETED_SHARE >= entriesAround(range, files, properties)) {
-                add(family, range.start(), endOf(file), false);
+                addRange(family, range.start(), endOf(file), false);
             }
         }
         for (LevelMetaData level : levels) {
@@ -198,7 +298,7 @@ final class SpaceReclaimer implements AutoCloseable {
                         && now.countBytes(family, range.start(), range.end(), 1) == 0) {
                     SstFileMetaData first = level.get(Math.max(0, i - neighbours));
                     SstFileMetaData last = level.get(Math.min(level.size() - 1, i + neighbours));
-                    add(family, ByteSlice.wrap(first.smallestKey()), endOf(last), false);
+                    addRange(family, ByteSlice.wrap(first.smallestKey()), endOf(last), false);
                 }
             }
         }

@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A key's newest change may be deleted only with or after its older ones.
 public final class VersionEngine implements StorageEngine {
-    private static final long REPLACED_BYTES_MIN = 128 << 10;
-    private static final int REPLACED_SHARE = 4;
-
     private final StorageEngine stored;
 
     /// A write reads the entries that it replaces. Appliers write disjoint keys, and share this lock. Sweeps and the conversion
@@ -117,15 +114,10 @@ public final class VersionEngine implements StorageEngine {
                         .ingest(family, file));
     }
 
-    /// Reports that versions of so many bytes were collected in a range. The newest section is compacted if they were a large
-    /// part of it, since its older files still hold them.
+    /// Reports that older files of the newest section may hold so many bytes of collected rows in a range.
     public void markReplaced(KeyRange keys, long bytes) {
-        ByteSlice lower = NewestSection.lower(keys);
-        ByteSlice upper = NewestSection.upper(keys);
-        if (bytes >= REPLACED_BYTES_MIN
-                && bytes * REPLACED_SHARE >= stored.estimateBytes(Family.WRITE, lower, upper)) {
-            stored.markGarbage(Family.WRITE, lower, upper);
-        }
+        stored.markGarbage(
+                Family.WRITE, NewestSection.lower(keys), NewestSection.upper(keys), bytes);
     }
 
     @Override
@@ -277,6 +269,11 @@ public final class VersionEngine implements StorageEngine {
     @Override
     public void markGarbage(Family family, ByteSlice lower, ByteSlice upper) {
         stored.markGarbage(family, lower, upper);
+    }
+
+    @Override
+    public void markGarbage(Family family, ByteSlice lower, ByteSlice upper, long bytes) {
+        stored.markGarbage(family, lower, upper, bytes);
     }
 
     /// For building files. They are added by [#ingest] and [#ingestUnconverted].

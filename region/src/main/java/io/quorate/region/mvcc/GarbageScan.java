@@ -41,20 +41,37 @@ public final class GarbageScan {
     private boolean hasLookedUp;
 
     private @Nullable ByteSlice entry;
-    private long replacedBytes;
+
+    /// The size of the oldest PUT among the key's garbage so far.
+    private long oldestPutBytes;
+
+    private long historyBytes;
+    private long newestBytes;
+    private long valueBytes;
     private long records;
 
     /// @param garbage what to delete, in one step
     /// @param records how many records were looked at
-    /// @param replacedBytes of the PUTs among the garbage
     /// @param resumeAt where to go on; null at the end of the range
     /// @param unjudged the first record that was not looked at, if the page ends among the versions of a key
     public record Page(
             EngineBatch garbage,
             long records,
-            long replacedBytes,
+            Sizes sizes,
             @Nullable ByteSlice resumeAt,
             @Nullable ByteSlice unjudged) {}
+
+    /// The bytes that garbage takes in each part of the engine.
+    ///
+    /// @param newest in older files of the newest section. One PUT counts for each key, since flushes have dropped most others
+    /// @param values in DEFAULT
+    public record Sizes(long history, long newest, long values) {
+        public static final Sizes NONE = new Sizes(0, 0, 0);
+
+        public Sizes plus(Sizes other) {
+            return new Sizes(history + other.history, newest + other.newest, values + other.values);
+        }
+    }
 
     private GarbageScan(EngineSnapshot snapshot, Timestamp safePoint) {
         this.snapshot = VersionSnapshot.of(snapshot);
@@ -90,7 +107,7 @@ public final class GarbageScan {
                     return new Page(
                             garbage,
                             records,
-                            replacedBytes,
+                            sizes(),
                             VersionKey.userKey(key),
                             sameKey ? key : null);
                 }
@@ -118,7 +135,11 @@ public final class GarbageScan {
             }
         }
         endKey();
-        return new Page(garbage, records, replacedBytes, null, null);
+        return new Page(garbage, records, sizes(), null, null);
+    }
+
+    private Sizes sizes() {
+        return new Sizes(historyBytes, newestBytes, valueBytes);
     }
 
     /// Judges the key's entry once the walk reaches its timestamp. False for a copy of the entry, which shares its verdict.
@@ -154,13 +175,13 @@ public final class GarbageScan {
             case ROLLBACK -> {
                 // One of the transaction that started right then may still be asked for.
                 if (at.isBefore(safePoint)) {
-                    garbage.delete(Family.WRITE, key);
+                    deleteRecord(key, value);
                 }
             }
-            case LOCK -> garbage.delete(Family.WRITE, key);
+            case LOCK -> deleteRecord(key, value);
             case DELETE -> {
                 if (seen) {
-                    garbage.delete(Family.WRITE, key);
+                    deleteRecord(key, value);
                 } else {
                     hiding = key;
                 }
@@ -168,11 +189,10 @@ public final class GarbageScan {
             }
             case PUT -> {
                 if (seen) {
-                    garbage.delete(Family.WRITE, key);
-                    replacedBytes += (long) key.length() + value.length();
+                    deleteRecord(key, value);
+                    oldestPutBytes = (long) key.length() + value.length();
                     if (record.shortValue() == null) {
-                        garbage.delete(
-                                Family.DEFAULT, VersionKey.withTimestamp(prefix, record.start()));
+                        deleteValue(VersionKey.withTimestamp(prefix, record.start()));
                     }
                 }
                 seen = true;
@@ -180,11 +200,25 @@ public final class GarbageScan {
         }
     }
 
+    private void deleteRecord(ByteSlice key, ByteSlice record) {
+        garbage.delete(Family.WRITE, key);
+        historyBytes += (long) key.length() + record.length();
+    }
+
+    /// Reads the value for its size, which no record has.
+    private void deleteValue(ByteSlice key) {
+        garbage.delete(Family.DEFAULT, key);
+        ByteSlice value = snapshot.get(Family.DEFAULT, key);
+        valueBytes += value == null ? 0 : (long) key.length() + value.length();
+    }
+
     private void endKey() {
         judgeEntry();
+        newestBytes += oldestPutBytes;
+        oldestPutBytes = 0;
         hasLookedUp = false;
         if (hiding != null) {
-            garbage.delete(Family.WRITE, hiding);
+            deleteRecord(hiding, ByteSlice.EMPTY);
             hiding = null;
         }
         seen = false;

@@ -13,15 +13,8 @@ import java.util.Map;
 
 /// Where one sweep deleted records, so that the engine can free their space.
 final class SweptKeys {
-    /// Version records are compacted once this part of them is deleted. Long values always are: one may outweigh
-    /// thousands of records.
-    private static final int DELETED_SHARE = 4;
-
     private final Map<Family, Bounds> deleted = new EnumMap<>(Family.class);
-    private long records;
-    private long deletes;
-    private long replacedBytes;
-    private long keyBytes;
+    private GarbageScan.Sizes sizes = GarbageScan.Sizes.NONE;
 
     /// Both inclusive.
     private record Bounds(ByteSlice first, ByteSlice last) {
@@ -33,22 +26,14 @@ final class SweptKeys {
     }
 
     void add(GarbageScan.Page page) {
-        records += page.records();
-        replacedBytes += page.replacedBytes();
+        sizes = sizes.plus(page.sizes());
         for (EngineBatch.Write delete : page.garbage().writes()) {
-            deletes++;
-            keyBytes += delete.key().length();
             deleted.merge(delete.family(), new Bounds(delete.key(), delete.key()), Bounds::with);
         }
     }
 
-    /// The sizes of values in DEFAULT are unknown.
     void subtractFrom(RegionSize size) {
-        if (deleted.containsKey(Family.DEFAULT)) {
-            size.invalidate();
-        } else {
-            size.shrank(Math.max(keyBytes, replacedBytes));
-        }
+        size.shrank(sizes.history() + sizes.values());
     }
 
     void markIn(VersionEngine engine) {
@@ -58,11 +43,10 @@ final class SweptKeys {
                         new KeyRange(
                                 VersionKey.userKey(bounds.first()),
                                 VersionKey.userKey(bounds.last()).successor()),
-                        replacedBytes);
+                        sizes.newest());
             }
-            if (family == Family.DEFAULT || deletes * DELETED_SHARE >= records) {
-                engine.markGarbage(family, bounds.first(), bounds.last().successor());
-            }
+            long bytes = family == Family.WRITE ? sizes.history() : sizes.values();
+            engine.markGarbage(family, bounds.first(), bounds.last().successor(), bytes);
         });
     }
 }
