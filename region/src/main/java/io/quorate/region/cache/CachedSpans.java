@@ -48,6 +48,11 @@ public final class CachedSpans {
 
     /// The span at the front of a range that is not empty, or backwards at its end; null if none is cached.
     public @Nullable Rows at(KeyRange range, boolean reverse) {
+        return find(range, reverse, true);
+    }
+
+    /// @param isUse whether it keeps the span from eviction
+    private @Nullable Rows find(KeyRange range, boolean reverse, boolean isUse) {
         if (isEmpty) {
             return null;
         }
@@ -58,7 +63,9 @@ public final class CachedSpans {
             if (span == null || rows == null) {
                 return null;
             }
-            span.isUsed = true;
+            if (isUse) {
+                span.isUsed = true;
+            }
             return new Rows(span.range, rows);
         } finally {
             lock.unlock();
@@ -70,18 +77,21 @@ public final class CachedSpans {
         return budget.admits();
     }
 
-    /// Caches the parts of a range that are not cached yet.
+    /// Caches the parts of a range that are not cached yet, from its start on. It stops at the first that cannot be loaded, or
+    /// after [#ROWS_MAX] keys: a range with few rows may contain any number of spans whose rows were deleted, as a queue does.
     ///
     /// @param load reads the heads of a range from a new snapshot, in key order; null to leave it out
     public void fill(KeyRange range, Function<KeyRange, @Nullable List<SpanRow>> load) {
-        List<Span> gaps = enterGaps(range);
-        int done = 0;
-        try {
-            for (; done < gaps.size(); done++) {
-                install(gaps.get(done), load.apply(gaps.get(done).range));
+        ByteSlice from = range.start();
+        for (int keys = 0; from != null && range.contains(from) && keys < ROWS_MAX; ) {
+            KeyRange rest = new KeyRange(from, range.end());
+            fillGap(rest, load);
+            Rows span = find(rest, false, false);
+            if (span == null) {
+                break;
             }
-        } finally {
-            gaps.subList(done, gaps.size()).forEach(gap -> install(gap, null));
+            keys += Math.max(1, span.rows().length);
+            from = span.range().end();
         }
         budget.trim();
     }
@@ -141,24 +151,33 @@ public final class CachedSpans {
         return own == null || (end != null && own.compareTo(end) >= 0) ? entry.getValue() : null;
     }
 
-    private List<Span> enterGaps(KeyRange range) {
-        List<Span> gaps = new ArrayList<>(1);
+    /// Caches a range up to the next span, unless it begins in one.
+    private void fillGap(KeyRange range, Function<KeyRange, @Nullable List<SpanRow>> load) {
+        Span gap = enterGap(range);
+        if (gap != null) {
+            List<SpanRow> loaded = null;
+            try {
+                loaded = load.apply(gap.range);
+            } finally {
+                install(gap, loaded);
+            }
+        }
+    }
+
+    private @Nullable Span enterGap(KeyRange range) {
+        ByteSlice from = range.start();
         lock.lock();
         try {
-            for (ByteSlice from = range.start(); from != null && range.contains(from); ) {
-                Span span = holding(from);
-                if (span == null) {
-                    span = new Span(new KeyRange(from, spans.higherKey(from)).intersect(range));
-                    spans.put(span.range.start(), span);
-                    isEmpty = false;
-                    gaps.add(span);
-                }
-                from = span.range.end();
+            if (holding(from) != null) {
+                return null;
             }
+            Span gap = new Span(new KeyRange(from, spans.higherKey(from)).intersect(range));
+            spans.put(gap.range.start(), gap);
+            isEmpty = false;
+            return gap;
         } finally {
             lock.unlock();
         }
-        return gaps;
     }
 
     private void install(Span span, @Nullable List<SpanRow> loaded) {

@@ -113,8 +113,13 @@ public final class ReplicaCache {
 
     /// For changes whose keys are unknown.
     public void invalidateAll() {
-        rows.invalidateAll();
         dead.forgetAll();
+        invalidateRows();
+    }
+
+    /// For changes that only take keys away, as a split or a dropped table does. The dead spans still hold then.
+    public void invalidateRows() {
+        rows.invalidateAll();
         List<CachedRange> gone;
         lock.lock();
         try {

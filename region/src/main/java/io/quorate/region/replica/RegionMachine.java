@@ -564,8 +564,10 @@ final class RegionMachine implements BatchingMachine {
     private void endWrite(Batch batch) {
         cache.dead().endWrite();
         cache.endWrite(() -> HeadUpdates.of(batch.writes));
-        if (batch.movesRows) {
+        if (!batch.mergedRegions.isEmpty()) {
             cache.invalidateAll();
+        } else if (batch.movesRows) {
+            cache.invalidateRows();
         }
         if (!batch.mergedRegions.isEmpty()) {
             lifecycle.widened();

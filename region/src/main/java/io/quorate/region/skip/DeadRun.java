@@ -9,6 +9,9 @@ final class DeadRun {
     /// In dead keys stepped over.
     static final int COST_MIN = 16;
 
+    /// A longer run becomes several spans. Concurrent scans can use the first ones early, and those stay if the reader is disabled.
+    private static final int COST_MAX = 4_096;
+
     private final Layout layout;
     private final boolean reverse;
     private final DeadSpans.Reader reader;
@@ -34,6 +37,10 @@ final class DeadRun {
         far = farEdge;
         since = Timestamp.max(since, newest);
         cost += costOfPart;
+        if (cost >= COST_MAX) {
+            end();
+            near = farEdge;
+        }
     }
 
     void end() {

@@ -16,7 +16,7 @@ import java.util.List;
 final class SpanSet {
     static final SpanSet EMPTY = new SpanSet(List.of());
 
-    /// Some 300 spans. Beyond that the least recently used go.
+    /// Some 300 spans. Beyond that the chains are shortened, and then the least recently used spans go.
     static final long BYTES_MAX = 64 << 10;
 
     private static final int CHAIN_MAX = 48;
@@ -165,33 +165,52 @@ final class SpanSet {
         return merged;
     }
 
-    private static void mergeOldestPair(List<Span> chain) {
-        int oldest = 0;
-        for (int i = 1; i + 1 < chain.size(); i++) {
-            if (sinceOfPair(chain, i).isBefore(sinceOfPair(chain, oldest))) {
+    /// Merges the two adjoining spans that have been dead for longest. There must be such a pair.
+    private static void mergeOldestPair(List<Span> spans) {
+        int oldest = -1;
+        for (int i = 0; i + 1 < spans.size(); i++) {
+            if (spans.get(i).adjoins(spans.get(i + 1))
+                    && (oldest < 0 || sinceOfPair(spans, i).isBefore(sinceOfPair(spans, oldest)))) {
                 oldest = i;
             }
         }
-        Span second = chain.remove(oldest + 1);
-        chain.set(oldest, chain.get(oldest).mergedWith(second));
+        Span second = spans.remove(oldest + 1);
+        spans.set(oldest, spans.get(oldest).mergedWith(second));
     }
 
     private static Timestamp sinceOfPair(List<Span> chain, int first) {
         return Timestamp.max(chain.get(first).since, chain.get(first + 1).since);
     }
 
+    /// A merge costs only readers with old snapshots, while an eviction has the next reader walk the whole span. So the chains
+    /// of many queues first shrink to the length that one may have.
     private static SpanSet bounded(List<Span> spans) {
-        long bytes = bytesOf(spans);
-        while (bytes > BYTES_MAX) {
-            int victim = 0;
-            for (int i = 1; i < spans.size(); i++) {
-                if (spans.get(i).used <= spans.get(victim).used) {
-                    victim = i;
-                }
+        while (bytesOf(spans) > BYTES_MAX) {
+            if (adjoiningPairs(spans) > CHAIN_MAX) {
+                mergeOldestPair(spans);
+            } else {
+                spans.remove(leastRecentlyUsed(spans));
             }
-            bytes -= spans.remove(victim).bytes();
         }
         return new SpanSet(spans);
+    }
+
+    private static int adjoiningPairs(List<Span> spans) {
+        int pairs = 0;
+        for (int i = 0; i + 1 < spans.size(); i++) {
+            pairs += spans.get(i).adjoins(spans.get(i + 1)) ? 1 : 0;
+        }
+        return pairs;
+    }
+
+    private static int leastRecentlyUsed(List<Span> spans) {
+        int least = 0;
+        for (int i = 1; i < spans.size(); i++) {
+            if (spans.get(i).used <= spans.get(least).used) {
+                least = i;
+            }
+        }
+        return least;
     }
 
     private static long bytesOf(List<Span> spans) {

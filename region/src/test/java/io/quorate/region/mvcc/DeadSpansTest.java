@@ -149,6 +149,20 @@ class DeadSpansTest {
     }
 
     @Test
+    void aReaderThatLagsJumpsMostOfWhatAFirstScanHasFound() {
+        Replica replica = new Replica(new MemoryEngine(new MemoryStorage()));
+        replica.write(replica.versions(0, 9_002, Kind.PUT));
+        replica.write(replica.versions(0, 9_000, Kind.DELETE));
+        Timestamp lagging = replica.now();
+        replica.write(replica.versions(9_000, 9_001, Kind.DELETE));
+        assertThat(replica.first(replica.now(), false)).isEqualTo(key(9_001));
+        replica.deadKeys.reset();
+
+        assertThat(replica.first(lagging, false)).isEqualTo(key(9_000));
+        assertThat(replica.deadKeys.sum()).isLessThan(1_000);
+    }
+
+    @Test
     void tombstonesOfRowsAndLocksAreCrossedOnceAndByNoLookup() {
         try (RocksEngine engine = RocksEngine.open(directory, 64 << 20)) {
             Replica replica = new Replica(engine);

@@ -30,6 +30,22 @@ class SpanSetTest {
         assertThat(spans.get(0).from).isEqualTo(key(0));
     }
 
+    @Test
+    void theChainsOfManyQueuesAreShortenedAndNotEvicted() {
+        int queues = 100;
+        int steps = 40;
+        SpanSet spans = SpanSet.EMPTY;
+        for (int i = 0; i < queues * steps; i++) {
+            int head = i % queues * 1_000 + i / queues;
+            spans = spans.with(SpanSet.of(key(head), key(head + 1), new Timestamp(1_000 + i), i));
+        }
+
+        for (int i = 0; i < queues * steps; i++) {
+            ByteSlice dead = key(i % queues * 1_000 + i / queues);
+            assertThat(spans.get(spans.firstEndingAfter(dead)).from).isLessThanOrEqualTo(dead);
+        }
+    }
+
     private static ByteSlice key(int number) {
         return ByteSlice.utf8(Integer.toString(100_000 + number));
     }
