@@ -24,6 +24,7 @@ public enum ClusterFeature {
     REFERENCE_TABLES(5, "a reference table"),
     COMMIT_NOTICES(5, "a notice of a commit"),
     ANNOUNCED_ROWS(5, "an announcement of a schema version with its rows"),
+    LOCK_WAIT_OPTIONS(5, "a lock request that skips rows or renews its wait"),
     ;
 
     private final int since;

@@ -14,17 +14,31 @@ import io.quorate.tso.api.Timestamp;
 /// @param drawsTimestamp the leader draws a fresh timestamp for a [Prewrite], and the commit lies after it
 /// @param readsReceipt a [RegionRequest.Get] returns the values of the LOCK mutations of the transaction that started at its
 ///     `read`. No other read sees them
+/// @param skipsLocked the sender of a [RegionRequest.PessimisticLock] skips locked rows. It is refused at once, even if the
+///     holder's commit is already on its way through the log
+/// @param renewsWait the wait of a [RegionRequest.PessimisticLock] begins again if the row has passed to another waiter
+///     meanwhile, up to [#RENEWED_WAIT_MILLIS_MAX] in all
 public record RegionCall(
         RegionRequest request,
         boolean readsNewest,
         boolean drawsTimestamp,
-        @Added(1) boolean readsReceipt) {
+        @Added(1) boolean readsReceipt,
+        @Added(2) boolean skipsLocked,
+        @Added(3) boolean renewsWait) {
+    /// Within the timeout of any call and a lock's time to live, so neither has to allow for it.
+    public static final long RENEWED_WAIT_MILLIS_MAX = 200;
+
     public RegionCall(RegionRequest request, boolean readsNewest, boolean drawsTimestamp) {
-        this(request, readsNewest, drawsTimestamp, false);
+        this(request, readsNewest, drawsTimestamp, false, false, false);
     }
 
     public static RegionCall receipt(RegionRequest.Get get) {
-        return new RegionCall(get, false, false, true);
+        return new RegionCall(get, false, false, true, false, false);
+    }
+
+    public static RegionCall lock(
+            RegionRequest.PessimisticLock lock, boolean skipsLocked, boolean renewsWait) {
+        return new RegionCall(lock, false, false, false, skipsLocked, renewsWait);
     }
 
     public static RegionCall of(RegionRequest request) {

@@ -3,13 +3,16 @@ package io.quorate.region.mvcc;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.format.LockRecord;
+import io.quorate.tso.api.Timestamp;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Pessimistic locks that a leader keeps in memory for as long as it leads. They are gone with it, which
 /// is as good as a lock that never came into the log: the prewrite misses it, and checks again that nobody
@@ -62,6 +65,17 @@ public final class HeldLocks {
 
     public List<LockRecord> get(ByteSlice key) {
         return locks.getOrDefault(key, List.of());
+    }
+
+    /// The lock on the first of the keys that another transaction holds here in a conflicting mode; null if there is none.
+    public @Nullable LockInfo firstBlocking(List<ByteSlice> keys, Timestamp start, RowLock mode) {
+        for (ByteSlice key : keys) {
+            LockInfo blocking = new KeyLocks(key, List.of(), get(key)).blocking(start, mode);
+            if (blocking != null) {
+                return blocking;
+            }
+        }
+        return null;
     }
 
     public void change(Change change) {

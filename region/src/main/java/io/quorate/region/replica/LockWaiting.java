@@ -15,6 +15,7 @@ import io.quorate.region.api.RegionRequest.Prewrite;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.command.PessimisticLockCommand;
 import io.quorate.region.command.PrewriteCommand;
+import io.quorate.region.internal.RegionCall;
 import io.quorate.region.replica.concurrency.Latches;
 import io.quorate.region.replica.concurrency.LockWaiters;
 import io.quorate.region.replica.concurrency.LockWaiters.Claim;
@@ -53,8 +54,13 @@ final class LockWaiting {
         this.routing = routing;
     }
 
+    /// @param call carries the request
     /// @param tryNanos how long each try may take, waiting for locks aside
-    RegionReply lock(PessimisticLock request, long tryNanos) {
+    RegionReply lock(PessimisticLock request, RegionCall call, long tryNanos) {
+        RegionReply refusal = call.skipsLocked() ? pipeline.refuseIfHeld(request) : null;
+        if (refusal != null) {
+            return refusal;
+        }
         PessimisticLockCommand command = new PessimisticLockCommand(request);
         WritePipeline.Work work =
                 new WritePipeline.Work(request.header(), request.keys(), false, _ -> command);
@@ -64,7 +70,7 @@ final class LockWaiting {
                 run(
                         work,
                         claim,
-                        request.waitMillis(),
+                        new WaitLimit(context.env(), request.waitMillis(), call.renewsWait()),
                         tryNanos,
                         answer -> isTaken(request, answer),
                         lock -> RegionReply.Locked.refused(new KeyError.Locked(lock)));
@@ -88,7 +94,7 @@ final class LockWaiting {
         return run(
                 workOf(request),
                 new Claim(request.start(), RowLock.UPDATE, Claim.Kind.PREWRITE),
-                request.waitMillis(),
+                new WaitLimit(context.env(), request.waitMillis(), false),
                 tryNanos,
                 LockWaiting::isPrewritten,
                 lock ->
@@ -118,13 +124,12 @@ final class LockWaiting {
     private RegionReply run(
             WritePipeline.Work work,
             Claim claim,
-            long waitMillis,
+            WaitLimit limit,
             long tryNanos,
             Predicate<RegionReply> leavesLock,
             Function<LockInfo, RegionReply> blocked) {
         Env env = context.env();
-        Deadline patience = Deadline.exactlyIn(env, waitMillis * NANOS_PER_MILLI);
-        boolean mayWait = waitMillis > 0;
+        boolean mayWait = limit.mayWait();
         Latches.Holding latch = null;
         ByteSlice turnAt = null;
         try {
@@ -148,7 +153,7 @@ final class LockWaiting {
                         }
                         turnAt = null;
                         latch = null;
-                        switch (await(waiter, work.header(), patience)) {
+                        switch (await(waiter, work.header(), limit)) {
                             case null -> {
                                 if (Cancellation.isWanted()) {
                                     return blocked.apply(locked.lock());
@@ -174,18 +179,50 @@ final class LockWaiting {
     }
 
     /// Null if the time is up, or the request is cancelled.
-    private @Nullable Wake await(
-            LockWaiters.Waiter waiter, RegionHeader header, Deadline patience) {
+    private @Nullable Wake await(LockWaiters.Waiter waiter, RegionHeader header, WaitLimit limit) {
         context.metrics().lockWaits().increment();
         // What ended before we stood in line nobody else will tell us.
         RegionError stale =
                 leadership.current() == null ? routing.notLeading() : routing.staleEpoch(header);
-        Wake wake = stale == null ? waiter.wake().await(context.env(), patience.leftNanos()) : null;
+        Wake wake = stale == null ? limit.await(waiter) : null;
         if (wake == null) {
             waiters.delist(waiter);
             wake = waiter.wake().peek();
         }
         return wake == null && stale != null ? new Wake.Rerouted(stale) : wake;
+    }
+
+    /// How long one request may wait in the queues of rows.
+    private static final class WaitLimit {
+        private final Env env;
+        private final long sliceMillis;
+        private long renewableMillis;
+        private Deadline end;
+
+        /// @param isRenewed see [RegionCall#renewsWait]
+        WaitLimit(Env env, long sliceMillis, boolean isRenewed) {
+            this.env = env;
+            this.sliceMillis = sliceMillis;
+            renewableMillis = isRenewed ? RegionCall.RENEWED_WAIT_MILLIS_MAX - sliceMillis : 0;
+            end = Deadline.exactlyIn(env, sliceMillis * NANOS_PER_MILLI);
+        }
+
+        boolean mayWait() {
+            return sliceMillis > 0;
+        }
+
+        /// Null if the time is up, or the request is cancelled.
+        @Nullable Wake await(LockWaiters.Waiter waiter) {
+            Wake wake = waiter.wake().await(env, end.leftNanos());
+            while (wake == null
+                    && renewableMillis >= sliceMillis
+                    && waiter.hasAdvanced().getAndSet(false)) {
+                renewableMillis -= sliceMillis;
+                end = Deadline.exactlyIn(env, sliceMillis * NANOS_PER_MILLI);
+                wake = waiter.wake().await(env, end.leftNanos());
+            }
+            return wake;
+        }
     }
 
     private static boolean mayComeBack(RegionReply reply) {

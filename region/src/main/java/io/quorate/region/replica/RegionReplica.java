@@ -471,7 +471,7 @@ public final class RegionReplica {
                                     : open.reads.onFollower())
                             .validate(validate, deadline);
             case RegionRequest.Prewrite prewrite -> open.locks.prewrite(prewrite, timeoutNanos);
-            case RegionRequest.PessimisticLock lock -> open.locks.lock(lock, timeoutNanos);
+            case RegionRequest.PessimisticLock lock -> open.locks.lock(lock, call, timeoutNanos);
             case RegionRequest.PessimisticRollback rollback ->
                     run(open, request, new PessimisticRollbackCommand(rollback), deadline);
             case RegionRequest.Commit commit ->

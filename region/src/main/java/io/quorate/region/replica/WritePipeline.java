@@ -168,6 +168,26 @@ final class WritePipeline {
                 .run(work.command(), latch);
     }
 
+    /// Refuses a request if a row lock in the leader's memory is in its way. This takes no latch, which the holder's commit keeps
+    /// for a whole Raft round, and reads nothing from the engine.
+    ///
+    /// @return null if the request has to be evaluated
+    @Nullable RegionReply refuseIfHeld(RegionRequest.PessimisticLock request) {
+        Leadership.Term term = leadership.current();
+        LockInfo held =
+                term == null
+                        ? null
+                        : term.held()
+                                .firstBlocking(request.keys(), request.start(), request.mode());
+        return term != null
+                        && held != null
+                        && group.isReadable()
+                        && group.status().term() == term.number()
+                        && routing.staleEpoch(request.header()) == null
+                ? RegionReply.Locked.refused(new KeyError.Locked(held))
+                : null;
+    }
+
     /// Runs a page of a bulk load, which computes its commit timestamp.
     RegionReply load(RegionRequest.Load request, Deadline deadline) {
         List<ByteSlice> keys = LoadCommand.keysOf(request);
@@ -322,20 +342,27 @@ final class WritePipeline {
                     finish(latch);
                 }
             }
-            if (decision instanceof Decision.Proposed proposed) {
-                proposed.fate()
-                        .whenDone(fate -> {
-                            if (fate
-                                    instanceof ProposeResult.Applied(_, _, ApplyResult.Written _)) {
-                                change(proposed.term(), proposed.judged());
-                                if (proposed.judged().entry() instanceof RegionEntry.Write write) {
-                                    deletions.applied(write.writes());
-                                }
+            return decision instanceof Decision.Proposed proposed
+                    ? finishingFirst(proposed, latch)
+                    : decision;
+        }
+
+        /// Reports the entry's fate only after the locks in memory have followed it. [#refuseIfHeld] must not find the locks of a
+        /// commit that has been answered.
+        private Decision finishingFirst(Decision.Proposed proposed, Latches.Holding latch) {
+            Promise<ProposeResult> finished = new Promise<>();
+            proposed.fate()
+                    .whenDone(fate -> {
+                        if (fate instanceof ProposeResult.Applied(_, _, ApplyResult.Written _)) {
+                            change(proposed.term(), proposed.judged());
+                            if (proposed.judged().entry() instanceof RegionEntry.Write write) {
+                                deletions.applied(write.writes());
                             }
-                            finish(latch);
-                        });
-            }
-            return decision;
+                        }
+                        finish(latch);
+                        finished.complete(fate);
+                    });
+            return new Decision.Proposed(finished, proposed.judged(), proposed.term());
         }
 
         /// Waits for the answer.

@@ -3,15 +3,18 @@ package io.quorate.txn.lock;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.internal.Backoff;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
+import io.quorate.region.internal.RegionCall;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
@@ -263,26 +266,30 @@ final class LockAcquisition {
     }
 
     private SendResult ask(Part part) {
-        ByteSlice primary = primaryFor(part);
-        return calls.send(
+        boolean hasOptions = ClusterFeature.LOCK_WAIT_OPTIONS.isActive(calls.env());
+        boolean skipsLocked = hasOptions && request.waitPolicy() == WaitPolicy.SKIP_LOCKED;
+        boolean renewsWait = hasOptions && request.inOrder() && wait.mayBeRenewed();
+        return calls.call(
                 part.keys().getFirst(),
                 RegionCalls.TIMEOUT_NANOS + part.waitMillis() * NANOS_PER_MILLI,
-                header ->
-                        new RegionRequest.PessimisticLock(
-                                header,
-                                part.keys(),
-                                primary,
-                                request.start(),
-                                part.forUpdate(),
-                                // The lock may be granted at the end of the wait.
-                                KeepAlive.firstTtlMillis(calls.env(), request.age())
-                                        + part.waitMillis(),
-                                part.waitMillis(),
-                                request.refusesRows(),
-                                part.aim() == Aim.NEWEST,
-                                true,
-                                request.mode(),
-                                request.upgraded()));
+                header -> RegionCall.lock(requestOf(part, header), skipsLocked, renewsWait));
+    }
+
+    private RegionRequest.PessimisticLock requestOf(Part part, RegionHeader header) {
+        return new RegionRequest.PessimisticLock(
+                header,
+                part.keys(),
+                primaryFor(part),
+                request.start(),
+                part.forUpdate(),
+                // The lock may be granted at the end of the wait.
+                KeepAlive.firstTtlMillis(calls.env(), request.age()) + part.waitMillis(),
+                part.waitMillis(),
+                request.refusesRows(),
+                part.aim() == Aim.NEWEST,
+                true,
+                request.mode(),
+                request.upgraded());
     }
 
     private SendResult withinBudget(SendResult result) {

@@ -121,6 +121,12 @@ public final class LockWait implements AutoCloseable {
         return isEager() || millis > SLICE_MILLIS_MAX ? 0 : withinTimeout(millis, 0);
     }
 
+    /// Whether the leader may renew a slice while the row passes from one holder to the next. Such a wait is no deadlock and its
+    /// holders are alive, so nothing has to be asked or reported. A timeout or a report needs slices of known length.
+    boolean mayBeRenewed() {
+        return timeoutMillis == 0 && !registered;
+    }
+
     /// Records that a slice has ended without the lock. If it was the first, the wait began with it, and not with the search for
     /// the region's leader.
     void noteSlice(long millis) {

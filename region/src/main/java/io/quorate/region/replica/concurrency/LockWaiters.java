@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -58,13 +59,20 @@ public final class LockWaiters {
     ///
     /// @param isBehindSharer whether a shared lock blocks it. It may stay blocked when one lock goes, or hold a lock
     ///     that those before it wait for; so it is woken every time and takes nobody's turn
-    public record Waiter(ByteSlice key, Claim claim, boolean isBehindSharer, Promise<Wake> wake) {}
+    /// @param hasAdvanced set whenever a waiter before it gets its turn
+    public record Waiter(
+            ByteSlice key,
+            Claim claim,
+            boolean isBehindSharer,
+            Promise<Wake> wake,
+            AtomicBoolean hasAdvanced) {}
 
     /// Stands in line. Called under the key's latch, so that no removal is missed.
     public Waiter enlist(LockInfo blocking, Claim claim) {
         ByteSlice key = blocking.key();
         boolean isBehindSharer = blocking.mode().isShared() || !blocking.sharers().isEmpty();
-        Waiter waiter = new Waiter(key, claim, isBehindSharer, new Promise<>());
+        Waiter waiter =
+                new Waiter(key, claim, isBehindSharer, new Promise<>(), new AtomicBoolean());
         lock.lock();
         try {
             List<Waiter> queue = queues.computeIfAbsent(key, _ -> new ArrayList<>(2));
@@ -135,6 +143,8 @@ public final class LockWaiters {
             } else if (waiter.isBehindSharer || waiter.claim.kind == Claim.Kind.PREWRITE) {
                 waiter.wake.complete(new Wake.Released(false, null));
                 each.remove();
+            } else {
+                waiter.hasAdvanced.set(true);
             }
         }
         for (Waiter waiter : inTurn) {

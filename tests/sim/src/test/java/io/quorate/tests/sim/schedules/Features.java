@@ -278,6 +278,7 @@ final class Features {
                 "write",
                 "SELECT 1 FROM pg_advisory_xact_lock({old})",
                 "SELECT id, n FROM {relation} WHERE id = {key} FOR {strength} NOWAIT",
+                "SELECT id, n FROM {relation} ORDER BY id LIMIT 2 FOR {strength} SKIP LOCKED",
                 "SELECT id, n FROM {relation} ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED");
     }
 

@@ -26,7 +26,9 @@ record DisturbingNetwork(Network network, Reshaper reshaper, Set<String> served)
                                         disturb(call.request()),
                                         call.readsNewest(),
                                         call.drawsTimestamp(),
-                                        call.readsReceipt())
+                                        call.readsReceipt(),
+                                        call.skipsLocked(),
+                                        call.renewsWait())
                         : request;
         return network.call(to, service, sent, timeoutNanos);
     }
