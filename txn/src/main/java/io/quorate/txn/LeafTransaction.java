@@ -79,6 +79,12 @@ final class LeafTransaction implements LeafTransactions.Leaf {
         checkpoint = seeded;
     }
 
+    /// See [LeafTransactions#beginCompleteLeaf].
+    void markComplete(long lockTimeoutMillis) {
+        parts.locks().table().markComplete();
+        parts.locks().fixTimeout(lockTimeoutMillis);
+    }
+
     private Mark mark() {
         return new Mark(parts.buffer().mark(), parts.locks().mark());
     }

@@ -52,7 +52,27 @@ final class Leaves implements LeafTransactions {
 
     @Override
     public Fork fork(InternalTransaction root, List<KeyRange> ranges, boolean hasSiblings) {
-        return new RootFork(services, (PercolatorTransaction) root, ranges, hasSiblings);
+        return new RootFork(
+                services,
+                (PercolatorTransaction) root,
+                ranges,
+                hasSiblings,
+                RootFork.SeedLimit.LATEST);
+    }
+
+    @Override
+    public Fork forkComplete(InternalTransaction root) {
+        return new RootFork(
+                services,
+                (PercolatorTransaction) root,
+                List.of(KeyRange.ALL),
+                false,
+                RootFork.SeedLimit.NONE);
+    }
+
+    @Override
+    public long completeSeedBytes(InternalTransaction root) {
+        return root.requestBytes() + ((PercolatorTransaction) root).parts().buffer().lockBytes();
     }
 
     @Override
@@ -74,6 +94,13 @@ final class Leaves implements LeafTransactions {
     @Override
     public Leaf beginLeaf(ByteSlice seed) {
         return new LeafTransaction(services, Seed.decode(seed));
+    }
+
+    @Override
+    public Leaf beginCompleteLeaf(ByteSlice seed, long lockTimeoutMillis) {
+        LeafTransaction leaf = new LeafTransaction(services, Seed.decode(seed));
+        leaf.markComplete(lockTimeoutMillis);
+        return leaf;
     }
 
     @Override
@@ -110,6 +137,11 @@ final class Leaves implements LeafTransactions {
     private record WholeTransaction(
             PercolatorTransaction transaction, Receipt receipt, Timestamp unusedTimestamp)
             implements Whole {
+        @Override
+        public void setLockTimeout(long millis) {
+            transaction.parts().locks().fixTimeout(millis);
+        }
+
         @Override
         public void putReceipt(ByteSlice result) {
             transaction.putReceipt(receipt.key(), result, unusedTimestamp);

@@ -321,8 +321,8 @@ final class PercolatorTransaction implements InternalTransaction {
 
     @Override
     public void checkLocks() {
-        // A leaf's failed statement runs again in its root.
-        if (!lifetime.hasEnded() && !locks.table().isBorrowed()) {
+        // A partial leaf's failed statement runs again in its root.
+        if (!lifetime.hasEnded() && !locks.table().isPartial()) {
             locks.verify();
             if (isOptimistic() && !hasWrites()) {
                 validation.verifyNoted(locks.notedByLock());

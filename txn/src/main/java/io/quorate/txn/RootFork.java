@@ -21,15 +21,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Makes a seed from a root transaction, and merges the deltas of its leaves.
 ///
-/// A seed has only the root's latest writes and locks, so its size does not grow with the transaction. A leaf's result is
+/// A seed usually has only the root's latest writes and locks, so its size does not grow with the transaction. A leaf's result is
 /// valid if none of the keys that it looked for has a write that the seed left out or a sibling added. A lock that it took
 /// again keeps the root's older timestamp, so the commit still notices if the first one was lost.
 final class RootFork implements LeafTransactions.Fork {
-    /// Of the writes in a seed, and again of the locks.
-    private static final int SEED_BYTES_MAX = 16 << 10;
-
-    /// How many entries of a log are looked at for a seed.
-    private static final int SEED_ENTRIES_MAX = 512;
+    /// @param bytes of the writes in a seed, and again of the locks
+    /// @param entries how many of each log are looked at
+    record SeedLimit(long bytes, int entries) {
+        static final SeedLimit LATEST = new SeedLimit(16 << 10, 512);
+        static final SeedLimit NONE = new SeedLimit(Long.MAX_VALUE, Integer.MAX_VALUE);
+    }
 
     private final Services services;
     private final TransactionParts root;
@@ -52,7 +53,8 @@ final class RootFork implements LeafTransactions.Fork {
             Services services,
             PercolatorTransaction transaction,
             List<KeyRange> ranges,
-            boolean hasSiblings) {
+            boolean hasSiblings,
+            SeedLimit limit) {
         this.services = services;
         root = transaction.parts();
         this.ranges = ranges;
@@ -64,7 +66,7 @@ final class RootFork implements LeafTransactions.Fork {
         forkedNanos = services.env().clock().nanos();
         writesEnd = buffer.mark();
         locksEnd = table.mark();
-        List<Write> writes = latestWrites();
+        List<Write> writes = latestWrites(limit);
         seed =
                 new Seed(
                                 root.options(),
@@ -72,22 +74,22 @@ final class RootFork implements LeafTransactions.Fork {
                                 lifetime.hasStarted() ? lifetime.age().elapsedMillis() : 0,
                                 shared,
                                 hasSiblings || writesBegin > 0,
-                                latestLocks(),
+                                latestLocks(limit),
                                 writes)
                         .encode();
         root.locks().setHasLeaves(true);
     }
 
-    private List<Write> latestWrites() {
+    private List<Write> latestWrites(SeedLimit limit) {
         List<Write> writes = new ArrayList<>();
         long bytes = 0;
-        int least = Math.max(0, writesEnd - SEED_ENTRIES_MAX);
+        int least = Math.max(0, writesEnd - limit.entries());
         for (writesBegin = writesEnd; writesBegin > least; writesBegin--) {
             int position = writesBegin - 1;
             ByteSlice key = buffer.keyAt(position);
             if (isInRanges(key) && !buffer.isWrittenSince(key, writesBegin)) {
                 bytes += buffer.bytesAt(position);
-                if (bytes > SEED_BYTES_MAX) {
+                if (bytes > limit.bytes()) {
                     break;
                 }
                 writes.add(buffer.writeAt(position));
@@ -96,7 +98,7 @@ final class RootFork implements LeafTransactions.Fork {
         return writes;
     }
 
-    private List<LockLog.Entry> latestLocks() {
+    private List<LockLog.Entry> latestLocks(SeedLimit limit) {
         List<LockLog.Entry> locks = new ArrayList<>();
         ByteSlice primary = table.primary();
         if (primary != null) {
@@ -105,12 +107,12 @@ final class RootFork implements LeafTransactions.Fork {
                             primary, Check.present(table.get(primary), "the primary is locked")));
         }
         long bytes = 0;
-        int least = Math.max(0, locksEnd - SEED_ENTRIES_MAX);
+        int least = Math.max(0, locksEnd - limit.entries());
         for (locksBegin = locksEnd; locksBegin > least; locksBegin--) {
             LockLog.Entry entry = table.entryAt(locksBegin - 1);
             if (isInRanges(entry.key())) {
                 bytes += entry.key().length();
-                if (bytes > SEED_BYTES_MAX) {
+                if (bytes > limit.bytes()) {
                     break;
                 }
                 // From the newest back: a leaf ignores a weaker lock on the same key.

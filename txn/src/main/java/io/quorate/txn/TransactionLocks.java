@@ -104,7 +104,7 @@ final class TransactionLocks {
         }
     }
 
-    /// For a forwarded statement, whose gateway does the longer waiting.
+    /// For a forwarded statement. Later calls of [#setTimeout] have no effect.
     void fixTimeout(long millis) {
         timeoutMillis = millis;
         isTimeoutFixed = true;
@@ -353,12 +353,12 @@ final class TransactionLocks {
         }
     }
 
-    /// Releases locks that nothing relies on yet. A leaf cannot tell them from its root's, and leaves the statement to that.
+    /// Releases locks that nothing relies on yet. A partial leaf cannot tell them from its root's, and leaves the statement to that.
     void releaseSince(Mark mark) {
         if (table.mark() == mark.held()) {
             rollBackNoted(mark);
             buffer.uncountLocks(mark.bytes());
-        } else if (table.isBorrowed()) {
+        } else if (table.isPartial()) {
             throw new QuorateException(
                     ErrorCode.LOCK_NOT_AVAILABLE, "a forwarded statement cannot release row locks");
         } else {
@@ -524,7 +524,7 @@ final class TransactionLocks {
             table.rollbackTo(Math.max(target, table.mark() - RELEASED_MAX)).forEach(released);
             isAnswered = isAnswered && services.locker().giveBackUnheld(table, start);
         } while (table.mark() > target);
-        if (table.isEmpty() && !table.isBorrowed()) {
+        if (table.isEmpty() && !table.isPartial()) {
             services.keepAlive().forget(start);
         }
     }
@@ -539,6 +539,9 @@ final class TransactionLocks {
     /// At the end of a transaction that prewrote nothing: all locks, whatever they were raised to.
     void giveBackAll(Timestamp start) {
         if (table.isBorrowed()) {
+            if (!table.isPartial()) {
+                services.keepAlive().forget(start);
+            }
             return;
         }
         services.committer().giveBackLocks(start, table.held());

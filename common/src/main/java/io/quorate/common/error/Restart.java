@@ -23,6 +23,8 @@ public enum Restart {
 
     /// A forwarded statement needs something that only the client's own session has. It runs again on the gateway.
     NEEDS_GATEWAY(ErrorCode.FEATURE_NOT_SUPPORTED),
+    /// The routines of a client's statement use keys that another node leads. It is undone, and forwarded there.
+    NEEDS_LEADER(ErrorCode.SERIALIZATION_FAILURE),
 
     /// An expression asks for the session where there is none, as in a region or a task. The session evaluates it instead.
     NEEDS_SESSION(ErrorCode.FEATURE_NOT_SUPPORTED);

@@ -25,6 +25,7 @@ public enum ClusterFeature {
     COMMIT_NOTICES(5, "a notice of a commit"),
     ANNOUNCED_ROWS(5, "an announcement of a schema version with its rows"),
     LOCK_WAIT_OPTIONS(5, "a lock request that skips rows or renews its wait"),
+    ROUTINE_RUNS(5, "a forwarded routine without a time limit"),
     ;
 
     private final int since;

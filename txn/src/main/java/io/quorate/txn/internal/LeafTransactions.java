@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A *leaf* reads and locks in the name of its *root*, which is a transaction on the gateway. It begins with a *seed*, the
 /// part of the root's state that it needs, and ends with a *delta*, which the root adopts or discards. Only the root
-/// commits, sends heartbeats and releases locks, so a leaf can be lost at any time.
+/// commits, so a leaf can be lost at any time.
 ///
 /// A statement that is a whole transaction commits where it runs. Its primary key is a [Receipt] that the gateway chose, so
 /// the gateway can learn the outcome without an answer. That key is only locked, never written, so it can lie among a table's rows.
@@ -22,6 +22,12 @@ public interface LeafTransactions {
     /// @param ranges all keys that the leaf's statements can read, lock or write
     /// @param hasSiblings whether several leaves start from it at once. They share one snapshot and wait for no lock
     Fork fork(InternalTransaction root, List<KeyRange> ranges, boolean hasSiblings);
+
+    /// For a leaf that may use any key. Its seed is complete: it has all of the root's writes and locks.
+    Fork forkComplete(InternalTransaction root);
+
+    /// About how large a complete seed would be.
+    long completeSeedBytes(InternalTransaction root);
 
     /// Whether leaves can take locks without choosing a primary key, or take none.
     boolean hasPrimary(InternalTransaction root);
@@ -33,6 +39,12 @@ public interface LeafTransactions {
     boolean expectSpareStart();
 
     Leaf beginLeaf(ByteSlice seed);
+
+    /// Begins the leaf of a [complete seed][#forkComplete]. It can tell its own locks from its root's, so it may roll back to a savepoint.
+    /// It also sends heartbeats, and so may run for long.
+    ///
+    /// @param lockTimeoutMillis 0 for none
+    Leaf beginCompleteLeaf(ByteSlice seed, long lockTimeoutMillis);
 
     /// Null if this node may be cut off, and so could not learn the outcome.
     ///
@@ -94,6 +106,9 @@ public interface LeafTransactions {
 
     interface Whole {
         InternalTransaction transaction();
+
+        /// Replaces the short limit on its waits for rows; 0 for none.
+        void setLockTimeout(long millis);
 
         /// Just before the commit, if there are writes.
         void putReceipt(ByteSlice result);

@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Isolation;
@@ -32,7 +33,10 @@ public record Seed(
         List<Write> writes) {
     /// Stands for the error that the root has for an inserted key. No client sees it: the root runs a failed statement again.
     public static final DuplicateError INHERITED =
-            (_, _) -> new QuorateException(ErrorCode.UNIQUE_VIOLATION, "an inserted key exists");
+            (_, _) ->
+                    Restart.NEEDS_GATEWAY.mark(
+                            new QuorateException(
+                                    ErrorCode.UNIQUE_VIOLATION, "an inserted key exists"));
 
     /// Numbered by position.
     private static final List<Isolation> LEVELS =

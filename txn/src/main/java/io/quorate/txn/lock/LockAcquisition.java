@@ -326,7 +326,7 @@ final class LockAcquisition {
             ByteSlice primary = primaryFor(part);
             table.add(locked, primary, new HeldLock(request.mode(), reply.forUpdate()));
             // At once, because the wait for a later key may outlast the first time to live.
-            if (!table.isBorrowed()) {
+            if (!table.isPartial()) {
                 keepAlive.watch(request.age(), primary);
             }
         }

@@ -26,10 +26,22 @@ public final class LockTable {
     private Timestamp latestForUpdate = Timestamp.ZERO;
     private @Nullable ByteSlice primary;
     private boolean isBorrowed;
+    private boolean isPartial;
 
     /// The locks belong to a transaction that another object, perhaps on another node, keeps alive and ends.
     public void borrow() {
         isBorrowed = true;
+        isPartial = true;
+    }
+
+    /// Declares that a borrowed table has all locks of its transaction.
+    public void markComplete() {
+        isPartial = false;
+    }
+
+    /// Whether the transaction may hold locks that this table lacks.
+    public boolean isPartial() {
+        return isPartial;
     }
 
     public boolean isBorrowed() {

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.ReferenceLocks;
 import io.quorate.txn.internal.ReferenceLocks.ReadLease;
@@ -91,9 +92,10 @@ public final class ReferenceAccess {
     /// Revokes the read leases of a table until the transaction ends.
     public void revokeLeases(long table) {
         if (isLeaf) {
-            throw new QuorateException(
-                    ErrorCode.LOCK_NOT_AVAILABLE,
-                    "a forwarded statement cannot lock a reference table");
+            throw Restart.NEEDS_GATEWAY.mark(
+                    new QuorateException(
+                            ErrorCode.LOCK_NOT_AVAILABLE,
+                            "a forwarded statement cannot lock a reference table"));
         }
         if (writer == null) {
             writer = copies.locks().openWriter();

@@ -10,6 +10,7 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TypeName;
@@ -73,6 +74,18 @@ public interface BodyRunner extends AutoCloseable {
 
     /// Announces that the body contains a [write][#isWrite], so that its earlier statements lock the tables that they read.
     void expectWrite();
+
+    /// Whether only the client's own session can run a statement.
+    static boolean needsSession(Statement tree) {
+        return !(tree instanceof Query
+                || tree instanceof DataStatement
+                || tree instanceof UtilityStatement.Call
+                || tree instanceof UtilityStatement.Do
+                || tree instanceof SessionStatement.Notify);
+    }
+
+    /// Announces that the body contains [such a statement][#needsSession], COMMIT or ROLLBACK, so that it is not forwarded in vain.
+    void expectSessionUse();
 
     /// Lets the statements of this call read the transition tables of a trigger.
     void showTransitionTables(TriggerCall call);

@@ -283,18 +283,20 @@ public final class ClusterLocks {
         waitGraph.rowWaits().forEach(wait -> rowWaits.put(wait.waiter().session(), wait.holders()));
         List<LockListing.Running> transactions = new ArrayList<>();
         SortedMap<Timestamp, Timestamp> assigned = new TreeMap<>();
-        sessions.forEach((processId, session) -> {
-            Timestamp start = session.transactionStart();
-            Timestamp id = session.id().ifAssigned();
-            if (start != null && id != null) {
-                assigned.put(start, id);
-            }
-            List<Timestamp> awaited = rowWaits.getOrDefault(processId, List.of());
-            if (start != null || !awaited.isEmpty()) {
-                Timestamp shown = start == null ? Timestamp.ZERO : start;
-                transactions.add(new LockListing.Running(processId, shown, awaited));
-            }
-        });
+        sessions.values()
+                .forEach(session -> {
+                    int processId = session.processId();
+                    Timestamp start = session.transactionStart();
+                    Timestamp id = session.id().ifAssigned();
+                    if (start != null && id != null) {
+                        assigned.put(start, id);
+                    }
+                    List<Timestamp> awaited = rowWaits.getOrDefault(processId, List.of());
+                    if (start != null || !awaited.isEmpty()) {
+                        Timestamp shown = start == null ? Timestamp.ZERO : start;
+                        transactions.add(new LockListing.Running(processId, shown, awaited));
+                    }
+                });
         return new LockListing(
                 List.copyOf(locks),
                 List.copyOf(transactions),

@@ -1,8 +1,10 @@
 package io.quorate.sql.lock;
 
+import io.quorate.sql.lock.node.LockClient;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.model.LockTag;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -43,7 +46,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private static final int UPGRADE_RELEASES_MAX = 8;
 
     private final ClusterLocks cluster;
-    private final int processId;
+    private final int ownProcessId;
     private final LongSupplier timeoutMillis;
     private final Runnable disconnect;
     private final TransactionId id;
@@ -71,6 +74,10 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private volatile Timestamp commitLimit = Timestamp.ZERO;
     private long waits;
     private boolean detectsDeadlocks = true;
+    private boolean isDelegate;
+
+    /// The session under which its locks and waits are listed.
+    private volatile int processId;
 
     /// Whether the session is waiting in [#upgradeReads].
     private boolean isUpgrading;
@@ -136,6 +143,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
             ClusterLocks cluster, int processId, LongSupplier timeoutMillis, Runnable disconnect) {
         this.cluster = cluster;
         this.processId = processId;
+        ownProcessId = processId;
         this.timeoutMillis = timeoutMillis;
         this.disconnect = disconnect;
         id = new TransactionId(cluster.ids());
@@ -145,6 +153,25 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     public TransactionId id() {
         return id;
     }
+
+    /// Makes these the locks of a delegate, which leaves waits for tables to its gateway.
+    public void serveDelegate() {
+        isDelegate = true;
+    }
+
+    /// Shows the locks and waits as those of a gateway's session, in `pg_locks` and to the deadlock detector. The result ends that.
+    public Runnable actFor(int gatewayProcessId) {
+        processId = gatewayProcessId;
+        return () -> processId = ownProcessId;
+    }
+
+    /// Begins to watch all relations. The result tells whether any session may since have held a lock on one that conflicts with a weak
+/// mode. Asks no other node.
+public LongPredicate watchContention() {
+LockClient client = cluster.client(LockSpace.TABLES);
+long grants = client.grants();
+return relation -> client.wasContendedSince(relation, grants);
+}
 
     // Locking.
 
@@ -387,6 +414,9 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
             Outcome outcome = waiter.await(request);
             isDecided = true;
             return outcome;
+        } catch (QuorateException error) {
+            // The short timeout is not the client's, so no routine may handle it.
+            throw processId == ownProcessId ? error : Restart.NEEDS_GATEWAY.mark(error);
         } finally {
             if (!isDecided) {
                 release(List.of(request));
@@ -403,7 +433,8 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         // precedes all row locks.
         Timestamp start = isUpgrading ? null : transactionStart();
         Waiter waiter = new Waiter(processId, start == null ? List.of() : List.of(start));
-        return new LockWaiter(cluster, waiter, timeoutMillis.getAsLong(), detectsDeadlocks);
+        return new LockWaiter(
+                cluster, waiter, isDelegate ? 1 : timeoutMillis.getAsLong(), detectsDeadlocks);
     }
 
     /// Records a granted claim.

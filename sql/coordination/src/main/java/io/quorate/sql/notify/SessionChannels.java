@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ public final class SessionChannels {
 
     private final NotificationHub hub;
     private final long database;
-    private final int processId;
+    private final IntSupplier processId;
     private final Listener listener;
     private final Reservation memory;
     private final List<Command> pending = new ArrayList<>();
@@ -47,7 +48,11 @@ public final class SessionChannels {
     }
 
     public SessionChannels(
-            NotificationHub hub, long database, int processId, Client client, Reservation memory) {
+            NotificationHub hub,
+            long database,
+            IntSupplier processId,
+            Client client,
+            Reservation memory) {
         this.hub = hub;
         this.database = database;
         this.processId = processId;
@@ -78,11 +83,16 @@ public final class SessionChannels {
                 || ByteSlice.utf8(payload).length() > PAYLOAD_BYTES_MAX) {
             throw invalid("payload string too long");
         }
-        Notification notification = new Notification(processId, channel, payload);
+        Notification notification = new Notification(processId.getAsInt(), channel, payload);
         if (!notifications.contains(notification)) {
             add(new Command.Notify(notification));
             notifications.add(notification);
         }
+    }
+
+    /// Those that the commit will send, in order.
+    public List<Notification> unsent() {
+        return List.copyOf(notifications);
     }
 
     /// The channels that it listens on, in the order of their LISTEN.

@@ -105,6 +105,9 @@ public final class PlFunction {
         if (program.hasWrite()) {
             runner.expectWrite();
         }
+        if (program.needsSession()) {
+            runner.expectSessionUse();
+        }
         try (Activation activation = new Activation(this, runner)) {
             List<Header.Parameter> parameters = header().parameters();
             int given = 0;

@@ -6,14 +6,13 @@ import io.quorate.sql.session.forward.SessionKey;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionLogin;
+import io.quorate.sql.session.utility.DelegateStatements;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A session without a client that runs forwarded statements, one request at a time, through the ordinary runner. It takes
@@ -26,6 +25,7 @@ final class Delegate implements AutoCloseable {
     private static final int KEPT_CHARACTERS_MAX = 64 << 10;
 
     private final SessionParts parts;
+    private final DelegateStatements utilities;
     private final boolean hasTemporary;
     private final Deque<String> kept = new ArrayDeque<>();
     private int keptCharacters;
@@ -52,20 +52,27 @@ final class Delegate implements AutoCloseable {
 
     Delegate(Services services, SessionLogin login, SessionKey key) {
         hasTemporary = key.hasTemporary();
-        Map<String, String> settings = new TreeMap<>(key.settings());
-        // A table that is being changed is for the gateway to wait for.
-        settings.put("lock_timeout", "1");
+
         parts =
                 new SessionParts(
                         services,
                         login,
                         false,
-                        settings,
+                        key.settings(),
                         (schema, path) -> {
                             ObjectNames names = services.catalogFunctions().names(schema, path);
                             return key.hasTemporary() ? new EnumLabels(names) : names;
                         });
         parts.notices().take();
+        parts.session().transactions().locks().serveDelegate();
+        utilities =
+                new DelegateStatements(
+                        parts.functions(), parts.statements().planner(), parts.runner());
+        parts.bodies().serve(utilities);
+    }
+
+    DelegateStatements utilities() {
+        return utilities;
     }
 
     SessionParts parts() {

@@ -1,5 +1,6 @@
 package io.quorate.sql.session;
 
+import io.quorate.txn.api.Isolation;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -11,6 +12,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
+import io.quorate.sql.api.Portal;
+import io.quorate.sql.api.Session.Notification;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.ddl.lease.SchemaPin;
@@ -21,6 +24,7 @@ import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.sequence.SequenceCache.Values;
+import io.quorate.sql.session.body.BodyRules;
 import io.quorate.sql.session.body.SessionBodies.Allowed;
 import io.quorate.sql.session.forward.ForwardReply;
 import io.quorate.sql.session.forward.ForwardReply.Ending;
@@ -33,6 +37,7 @@ import io.quorate.sql.session.forward.ForwardWire;
 import io.quorate.sql.session.forward.ForwardedDuplicate;
 import io.quorate.sql.session.forward.KeyLeaders;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
+import io.quorate.sql.session.forward.RoutineWire;
 import io.quorate.sql.session.forward.RowBytes;
 import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.prepared.StatementHandle;
@@ -59,6 +64,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +76,10 @@ final class DelegateRun {
     /// Of the rows of all statements, and again of their writes.
     private static final int BYTES_MAX = 1 << 20;
 
-    /// Of the rows that go into a receipt.
+    /// Of the rows of a routine run.
+    private static final int ROUTINE_ROW_BYTES_MAX = 4 << 20;
+
+    /// Of the rows that go into a receipt, and again of its notices.
     private static final int RECEIPT_BYTES_MAX = 32 << 10;
 
     /// After this long the gateway may have gone on without the answer.
@@ -92,6 +101,10 @@ final class DelegateRun {
     private final SessionTransaction transactions;
     private final SessionSequences sequences;
     private final ForwardRequest request;
+
+    /// Null unless the request is a routine run.
+    private final @Nullable RoutineRun routine;
+
     private final long arrivedNanos;
     private final List<Result> results = new ArrayList<>();
     private final List<Values> used = new ArrayList<>(0);
@@ -115,12 +128,20 @@ final class DelegateRun {
     private SequenceState sequenceState;
     private int hiddenRows;
 
+    // Of a routine run.
+    private long nestedStatements;
+    private NestedTables nestedTables = NestedTables.NONE;
+    private List<Notification> notifications = List.of();
+    private RoutineWire.@Nullable Failure clientError;
+
     DelegateRun(
             Env env,
             LeafTransactions leaves,
             KeyLeaders leaders,
             Delegate delegate,
-            ForwardRequest request) {
+            ForwardRequest request,
+            @Nullable RoutineRun routine) {
+        this.routine = routine;
         this.leaves = leaves;
         this.leaders = leaders;
         this.delegate = delegate;
@@ -134,7 +155,10 @@ final class DelegateRun {
         transactions = parts.session().transactions();
         sequences = parts.functions().sequences();
         arrivedNanos = clock.nanos();
-        rowBytesLeft = request.scope() instanceof Whole ? RECEIPT_BYTES_MAX : BYTES_MAX;
+        rowBytesLeft =
+                request.scope() instanceof Whole
+                        ? RECEIPT_BYTES_MAX
+                        : routine == null ? BYTES_MAX : ROUTINE_ROW_BYTES_MAX;
         sequenceState = request.sequences();
         hiddenRows = request.hiddenRows();
     }
@@ -157,10 +181,15 @@ final class DelegateRun {
         transactions
                 .deferred()
                 .setPartial(request.scope() instanceof InLeaf scope && scope.hasChecks());
+        parts.session().nestedTables().setListener(routine == null ? null : _ -> refuseEarly());
         try {
-            Ending ending = parts.attend(this::runAll);
+            Ending ending = attend(this::runAll);
             // Outside the delegate's own cancellation, this is that of the gateway.
-            if (Cancellation.isWanted() || clock.nanos() - arrivedNanos > LATE_NANOS) {
+            if (Cancellation.isWanted()
+                    || (routine == null
+                            ? clock.nanos() - arrivedNanos > LATE_NANOS
+                            : routine.isCancelled())) {
+                clientError = null;
                 ending = takeBack(Ending.FAILED);
                 if (leaf != null) {
                     leaf.abandon();
@@ -176,10 +205,26 @@ final class DelegateRun {
         }
     }
 
+    private <T> T attend(Supplier<T> work) {
+        RoutineRun polled = routine;
+        return parts.attend(polled == null ? work : () -> polled.attend(work));
+    }
+
+    /// Sets the time limit, 0 for none. A routine run has its lease instead.
+    private void limit(long nanos) {
+        if (routine == null) {
+            parts.cancels().limit(nanos);
+        }
+    }
+
     private InternalTransaction begin(TransactionOptions options) {
         return switch (request.scope()) {
             case InLeaf scope -> {
-                leaf = leaves.beginLeaf(scope.seed());
+                leaf =
+                        routine == null
+                                ? leaves.beginLeaf(scope.seed())
+                                : leaves.beginCompleteLeaf(
+                                        scope.seed(), options.lockTimeoutMillis());
                 yield leaf.transaction();
             }
             case Whole(Receipt receipt, boolean isOptimistic) -> {
@@ -190,12 +235,16 @@ final class DelegateRun {
                                         isOptimistic ? LockMode.OPTIMISTIC : LockMode.PESSIMISTIC,
                                         options.readOnly(),
                                         isOptimistic
+                                                && routine == null
                                                 && !request.calls()
                                                         .getFirst()
                                                         .nested()
                                                         .ranStatements(),
                                         0),
                                 receipt);
+                if (routine != null) {
+                    whole.setLockTimeout(options.lockTimeoutMillis());
+                }
                 yield whole.transaction();
             }
         };
@@ -215,9 +264,16 @@ final class DelegateRun {
             }
             sequences.startJournal();
             try {
-                results.add(runOne(call));
+                results.add(
+                        request.routine() == null || request.routine().hasPlan()
+                                ? runOne(call)
+                                : runUtility(call));
             } catch (RuntimeException | Error failure) {
                 QuorateException error = InternalErrors.ofStatement(failure);
+                if (reportToClient(error)) {
+                    sequenceState = sequences.changes(schema);
+                    return Ending.FAILED;
+                }
                 log.debug("statement goes back to its gateway sqlstate={}", error.sqlState());
                 sequences.putBack(sequences.endJournal(), schema);
                 sequenceState =
@@ -225,8 +281,7 @@ final class DelegateRun {
                                 sequenceState.current(),
                                 sequenceState.lastOid(),
                                 sequences.changes(schema).drawn());
-                if (Restart.of(error) != Restart.NEEDS_GATEWAY
-                        && error.code() != ErrorCode.QUERY_CANCELED) {
+                if (!isLikelyAgain(error)) {
                     return Ending.FAILED;
                 }
                 delegate.forget(call);
@@ -243,17 +298,64 @@ final class DelegateRun {
         return Ending.DONE;
     }
 
-    private Result runOne(Call call) {
-        parts.cancels().limit(0);
-        StatementHandle handle = delegate.prepare(call);
-        if (!RowBytes.oidsOf(handle.parameters()).equals(call.parameterTypes())) {
-            throw Restart.NEEDS_GATEWAY.error();
+    /// Puts the error of a routine run into the reply. False if the gateway has to find out by a run of its own.
+    private boolean reportToClient(QuorateException error) {
+        if (routine == null
+                || (leaf == null && whole == null)
+                || lacksSchemaOfRoot()) {
+            return false;
         }
-        @Nullable Object[] values =
-                handle.parameters().isEmpty()
-                        ? handle.literals()
-                        : handle.values(
-                                RowBytes.read(handle.parameters(), 1, call.values()).next());
+        QuorateException visible = parts.runner().visible(error);
+        // A statement that is its whole transaction can run again after a conflict.
+        if (!BodyRules.mayHandle(visible, transactions)
+                || BodyRules.mayComeFromDelegate(visible)
+                || (whole != null && visible.code() == ErrorCode.SERIALIZATION_FAILURE)) {
+            return false;
+        }
+        clientError = RoutineWire.Failure.of(visible);
+        return true;
+    }
+
+    /// Whether the next run would be refused too. A schema change passes.
+    private boolean isLikelyAgain(QuorateException error) {
+        return Restart.of(error) == Restart.NEEDS_GATEWAY
+                ? error.code() != ErrorCode.SERIALIZATION_FAILURE
+                : (routine == null
+                        ? error.code() == ErrorCode.QUERY_CANCELED
+                        : BodyRules.mayComeFromDelegate(error));
+    }
+
+    /// DO or CALL.
+    private Result runUtility(Call call) {
+        StatementHandle handle =
+                delegate.utilities()
+                        .prepare(
+                                call.sql(),
+                                call.parameterTypes().stream()
+                                        .mapToInt(Integer::intValue)
+                                        .toArray());
+        List<SqlType> columns = RowBytes.typesOf(handle);
+        requireTypes(columns, call.columnTypes());
+        RowBytes rows = new RowBytes(columns);
+        beginStatement(call);
+        try (Portal portal = delegate.utilities().portal(handle, valuesOf(call, handle))) {
+            portal.execute(0, row -> keep(row, rows));
+        }
+        requireTransferable();
+        return new Result(
+                0,
+                rows.count(),
+                rows.bytes(),
+                ByteSlice.EMPTY,
+                endStatement(call, !transactions.deferred().isEmpty()),
+                CustomRuns.NONE,
+                null);
+    }
+
+    private Result runOne(Call call) {
+        limit(0);
+        StatementHandle handle = delegate.prepare(call);
+        @Nullable Object[] values = valuesOf(call, handle);
         PlanReport.Format explain = request.explain();
         Meter meter = explain == null ? null : new Meter(clock::nanos);
         RowStatement statement =
@@ -267,18 +369,12 @@ final class DelegateRun {
         CustomRuns customRunsBefore = handle.choice().customRuns();
         CompiledPlan plan = statement.planFor(parts.session().schema());
         List<SqlType> columns = RowBytes.typesOf(plan.physical());
-        if (!RowBytes.oidsOf(columns).equals(call.columnTypes())) {
-            throw Restart.NEEDS_GATEWAY.error();
-        }
+        requireTypes(columns, call.columnTypes());
         // Planning does not count, or a plan that is slow to make would never reach the cache.
-        parts.cancels().limit(request.limitMillis() * NANOS_PER_MILLI);
-        if (request.holdsAdvisoryLocks() && results.isEmpty()) {
-            transactions.locks().fenceRemote();
-        }
+        limit(request.limitMillis() * NANOS_PER_MILLI);
         RowBytes rows = new RowBytes(columns);
         DeferredChecks.Mark earlierChecks = transactions.deferred().mark();
-        parts.bodies().allow(allowedFor(call));
-        parts.session().nestedTables().start();
+        beginStatement(call);
         long affectedRows;
         try (StatementResult result = parts.runner().run(statement, false, Forwarding.NONE)) {
             // A query with more rows than the client fetches has to stay open.
@@ -303,14 +399,7 @@ final class DelegateRun {
         }
         ByteSlice checks =
                 leaf == null ? ByteSlice.EMPTY : transactions.deferred().encodeSince(earlierChecks);
-        requireCovered(call, parts.session().nestedTables().end(), checks);
-        ByteSlice changes = leaf == null ? ByteSlice.EMPTY : transactions.captured().takeEncoded();
-        if (tableLocks != null) {
-            transactions
-                    .locks()
-                    .forEachTableLock(
-                            (table, mode) -> tableLocks.add(ReadLocks.asPlanned(table, mode)));
-        }
+        ByteSlice changes = endStatement(call, checks.length() > 0);
         InternalTransaction transaction = transactions.active().current();
         hasLockedNothing =
                 (results.isEmpty() || hasLockedNothing)
@@ -344,9 +433,51 @@ final class DelegateRun {
                                         : parts.session().format().names()));
     }
 
+    private static @Nullable Object[] valuesOf(Call call, StatementHandle handle) {
+        requireTypes(handle.parameters(), call.parameterTypes());
+        return handle.parameters().isEmpty()
+                ? handle.literals()
+                : handle.values(RowBytes.read(handle.parameters(), 1, call.values()).next());
+    }
+
+    private static void requireTypes(List<SqlType> types, List<Integer> expected) {
+        if (!RowBytes.oidsOf(types).equals(expected)) {
+            throw Restart.NEEDS_GATEWAY.error();
+        }
+    }
+
+    private void beginStatement(Call call) {
+        if (request.holdsAdvisoryLocks() && results.isEmpty()) {
+            transactions.locks().fenceRemote();
+        }
+        parts.bodies().allow(allowedFor(call));
+        parts.session().nestedTables().start();
+    }
+
+    /// Notes what the statement has used, and returns a leaf's changes to published tables.
+    private ByteSlice endStatement(Call call, boolean hasChecks) {
+        nestedTables = parts.session().nestedTables().end();
+        requireCovered(call, hasChecks);
+        if (tableLocks != null) {
+            transactions
+                    .locks()
+                    .forEachTableLock(
+                            (table, mode) -> tableLocks.add(ReadLocks.asPlanned(table, mode)));
+        }
+        // Without writes there is no receipt, which would tell whether they were sent.
+        if (whole == null || !whole.transaction().hasWrites()) {
+            notifications = transactions.channels().unsent();
+            transactions.channels().rollbackTo(0);
+        }
+        return leaf == null ? ByteSlice.EMPTY : transactions.captured().takeEncoded();
+    }
+
     private Allowed allowedFor(Call call) {
         if (delegate.hasTemporary()) {
             return Allowed.NOTHING;
+        }
+        if (routine != null) {
+            return Allowed.ALL;
         }
         // Siblings share one snapshot, but each statement of a routine needs its own.
         boolean hasSiblings = request.scope() instanceof InLeaf scope && scope.hasSiblings();
@@ -355,11 +486,22 @@ final class DelegateRun {
                 : Allowed.EXPRESSIONS;
     }
 
-    /// The root of a leaf has locked, pinned and seeded the tables that it expected, so the routines must have used just those.
-    /// It has no plans for their deferred checks.
-    private void requireCovered(Call call, NestedTables used, ByteSlice checks) {
+    /// Except in a routine run, the root of a leaf has locked, pinned and seeded the tables that it expected, so the routines must have
+    /// used just those. It never has plans for their deferred checks.
+    private void requireCovered(Call call, boolean hasChecks) {
         if (leaf != null
-                && (!used.equals(call.nested()) || (used.ranStatements() && checks.length() > 0))) {
+                && ((routine == null && !nestedTables.equals(call.nested()))
+                        || (nestedTables.ranStatements() && hasChecks))) {
+            throw Restart.NEEDS_GATEWAY.error();
+        }
+    }
+
+    /// Ends a routine run as soon as it is certain to be refused. The search for triggers is linear, so it becomes ever rarer.
+    private void refuseEarly() {
+        requireSchemaOfRoot();
+        if (leaf == null
+                ? Long.bitCount(++nestedStatements) == 1 && transactions.deferred().hasTriggers()
+                : isLeafTooLarge() || !transactions.deferred().isEmpty()) {
             throw Restart.NEEDS_GATEWAY.error();
         }
     }
@@ -373,14 +515,31 @@ final class DelegateRun {
 
     /// Throws if the statement has left anything that a reply cannot carry, or ran under another schema.
     private void requireTransferable() {
-        if (parts.session().schema().version() != request.schemaVersion()) {
-            throw SchemaPin.schemaChanged();
-        }
-        if (!parts.notices().take().isEmpty()
+        requireSchemaOfRoot();
+        boolean hasMessages =
+                !parts.notices().take().isEmpty() || transactions.channels().mark() > 0;
+        if ((routine == null ? hasMessages : parts.cursors().hasDeclared())
                 || transactions.deferred().hasTriggers()
-                || (leaf != null && leaf.bytes() > BYTES_MAX)) {
+                || isLeafTooLarge()) {
             throw Restart.NEEDS_GATEWAY.error();
         }
+    }
+
+    private void requireSchemaOfRoot() {
+if (lacksSchemaOfRoot()) {
+throw Restart.NEEDS_GATEWAY.mark(SchemaPin.schemaChanged());
+}
+}
+
+/// A routine run follows schema changes as any session does, unless its root keeps a snapshot. A root checks the relations afterwards.
+private boolean lacksSchemaOfRoot() {
+boolean followsChanges = routine != null && (request.scope() instanceof Whole || transactions.active().isolation() == Isolation.READ_COMMITTED);
+return !followsChanges && parts.session().schema().version() != request.schemaVersion();
+}
+
+    private boolean isLeafTooLarge() {
+        return leaf != null
+                && leaf.bytes() > (routine == null ? BYTES_MAX : RoutineWire.LEAF_BYTES_MAX);
     }
 
     /// No statement counts after all.
@@ -409,22 +568,22 @@ final class DelegateRun {
         Ending success = writes ? Ending.COMMITTED : Ending.DONE;
         try {
             if (writes) {
-                running.putReceipt(ForwardWire.encode(reply(success, null, Timestamp.ZERO)));
+                running.putReceipt(
+                        ForwardWire.encode(
+                                reply(success, null, Timestamp.ZERO, RECEIPT_BYTES_MAX)));
             }
-            parts.attend(() -> {
-                parts.cancels()
-                        .limit(
-                                Math.max(
-                                        1,
-                                        arrivedNanos
-                                                + Slack.stretch(env, COMMIT_NANOS)
-                                                - clock.nanos()));
+            attend(() -> {
+                limit(Math.max(1, arrivedNanos + Slack.stretch(env, COMMIT_NANOS) - clock.nanos()));
                 return parts.runner().commit();
             });
             usage.addAll(tally.take());
             // The commit may have corrected the route.
             return reply(success, null, running.unusedTimestamp());
         } catch (QuorateException error) {
+            if (reportToClient(error)) {
+                results.clear();
+                return reply(Ending.FAILED, null, running.unusedTimestamp());
+            }
             log.debug("commit goes back to its gateway sqlstate={}", error.sqlState());
             boolean lostRow =
                     Restart.of(error) == Restart.NEWER_ROW
@@ -439,6 +598,11 @@ final class DelegateRun {
     }
 
     private ForwardReply reply(Ending ending, @Nullable ByteSlice delta, Timestamp timestamp) {
+        return reply(ending, delta, timestamp, Long.MAX_VALUE);
+    }
+
+    private ForwardReply reply(
+            Ending ending, @Nullable ByteSlice delta, Timestamp timestamp, long noticeBytesMax) {
         return new ForwardReply(
                 List.copyOf(results),
                 ending,
@@ -450,6 +614,13 @@ final class DelegateRun {
                 isMisplaced,
                 tableLocks == null ? null : List.copyOf(tableLocks),
                 request.route() == null ? null : leaders.correctionOf(request.route()),
-                usage.isEmpty() ? null : List.copyOf(usage));
+                usage.isEmpty() ? null : List.copyOf(usage),
+                routine == null
+                        ? null
+                        : new RoutineWire.Effects(
+                                routine.undelivered(noticeBytesMax),
+                                notifications,
+                                nestedTables,
+                                clientError));
     }
 }

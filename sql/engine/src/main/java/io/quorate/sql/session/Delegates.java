@@ -13,6 +13,7 @@ import io.quorate.sql.session.forward.ForwardRequest;
 import io.quorate.sql.session.forward.ForwardWire;
 import io.quorate.sql.session.forward.ForwardingNode;
 import io.quorate.sql.session.forward.KeyLeaders;
+import io.quorate.sql.session.forward.RoutineWire;
 import io.quorate.sql.session.forward.SessionKey;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionLogin;
@@ -21,6 +22,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,9 @@ public final class Delegates implements AutoCloseable {
     private final @Nullable KeyLeaders leaders;
     private final IntSupplier processIds;
     private final AtomicInteger running = new AtomicInteger();
+
+    /// Looked up by key only.
+    private final Map<RoutineWire.RunId, RoutineRun> routineRuns = new ConcurrentHashMap<>();
 
     /// By their encoded [SessionKey], the least recently used first. Guarded by this, as the next.
     private final LruMap<ByteSlice, Deque<Delegate>> idle = LruMap.unbounded();
@@ -68,6 +74,14 @@ public final class Delegates implements AutoCloseable {
     public void start() {
         services.env().network().serve(ForwardWire.SERVICE, (_, request) -> run(request));
         services.env().network().serve(ForwardWire.WITHIN_RELEASE, (_, request) -> run(request));
+        services.env()
+                .network()
+                .serve(
+                        RoutineWire.POLL,
+                        (_, poll) -> {
+                            RoutineRun run = routineRuns.get(poll.id());
+                            return run == null ? new RoutineWire.Progress(null) : run.poll(poll);
+                        });
     }
 
     private ForwardReply run(ForwardRequest request) {
@@ -79,8 +93,7 @@ public final class Delegates implements AutoCloseable {
             }
             boolean isSound = false;
             try {
-                ForwardReply reply =
-                        new DelegateRun(services.env(), leaves, leaders, delegate, request).run();
+                ForwardReply reply = runIn(delegate, request, leaves, leaders);
                 isSound = true;
                 return reply;
             } finally {
@@ -91,6 +104,32 @@ public final class Delegates implements AutoCloseable {
             }
         } finally {
             running.decrementAndGet();
+        }
+    }
+
+    private ForwardReply runIn(
+            Delegate delegate,
+            ForwardRequest request,
+            LeafTransactions transactions,
+            KeyLeaders routes) {
+        RoutineWire.Start start = request.routine();
+        if (start == null) {
+            return new DelegateRun(services.env(), transactions, routes, delegate, request, null)
+                    .run();
+        }
+        SessionParts parts = delegate.parts();
+        RoutineRun routine = new RoutineRun(services.env(), parts.cancels());
+        Runnable endActing = parts.session().transactions().locks().actFor(start.id().processId());
+        parts.notices().sendTo(routine::add);
+        routineRuns.put(start.id(), routine);
+        try {
+            return new DelegateRun(services.env(), transactions, routes, delegate, request, routine)
+                    .run();
+        } finally {
+            routineRuns.remove(start.id());
+            routine.end();
+            parts.notices().sendTo(null);
+            endActing.run();
         }
     }
 

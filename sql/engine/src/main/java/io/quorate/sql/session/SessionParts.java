@@ -1,6 +1,5 @@
 package io.quorate.sql.session;
 
-import io.quorate.common.error.Restart;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.Client;
@@ -16,6 +15,7 @@ import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.statistics.ClusterActivity;
 import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
+import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.plan.explain.CallerMeter;
 import io.quorate.sql.session.body.SessionBodies;
@@ -114,7 +114,7 @@ final class SessionParts implements AutoCloseable {
                 new SessionPositions(
                         services.schemas()::newId,
                         memory.state(),
-                        this::requireGateway,
+                        transactions.starter()::requireGateway,
                         new RowPrefixes(transactions.visibleSchema()::schema)::lack);
         transactions.completion().addListener(positions);
         session =
@@ -192,17 +192,17 @@ final class SessionParts implements AutoCloseable {
                         session, runner, statements.planner(), memory, workspaces, cursors);
     }
 
-    private void requireGateway() {
-        if (transactions.starter().isDelegate()) {
-            throw Restart.NEEDS_GATEWAY.error();
-        }
-    }
-
     private static SessionTransaction newTransactions(
             Services services, SessionLogin login, Settings settings, SessionMemory memory) {
         long database = login.database();
         int processId = login.processId();
         Client client = login.client();
+        SessionLocks locks =
+                services.locks()
+                        .open(
+                                processId,
+                                () -> settings.forStatements().lockTimeoutMillis(),
+                                client::disconnect);
         return SessionTransaction.create(
                 services.transactions(),
                 services.schemas(),
@@ -213,15 +213,11 @@ final class SessionParts implements AutoCloseable {
                 new SessionChannels(
                         services.notifications(),
                         database,
-                        processId,
+                        locks::processId,
                         client,
                         memory.state().open("a notification")),
                 services.changeLog(),
-                services.locks()
-                        .open(
-                                processId,
-                                () -> settings.forStatements().lockTimeoutMillis(),
-                                client::disconnect),
+                locks,
                 memory.running(),
                 memory.state());
     }

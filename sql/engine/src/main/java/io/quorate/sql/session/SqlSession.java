@@ -150,7 +150,9 @@ public final class SqlSession
                         forwarding,
                         parts.statements(),
                         parts.functions().sequences(),
+                        parts.notices(),
                         cursors::hasAtMostOne,
+                        cursors::hasDeclared,
                         cursors.moves()::isWatched);
         transactions.completion().addListener(forwarder);
         transactions.completion().addListener(new UsageListener());

@@ -200,7 +200,12 @@ public final class LockClient {
         return claims.grants();
     }
 
-    /// Whether a weak lock would have to be asked of the host.
+    /// Whether any session may have held a strong lock on the relation since [#grants] had that value.
+public boolean wasContendedSince(long relation, long earlierGrants) {
+return claims.wasMarkedSince(relation, earlierGrants);
+}
+
+/// Whether a weak lock would have to be asked of the host.
     public boolean isContended(LockTag tag, TableLockMode mode) {
         return claims.isContended(tag, mode);
     }

@@ -1,5 +1,6 @@
 package io.quorate.sql.lock.node;
 
+import java.util.Arrays;
 import io.quorate.common.env.Clock;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -41,6 +42,8 @@ final class NodeClaims {
 
     private static final int STRIPES = 16;
 
+private static final int MARK_BUCKETS = 1_024;
+
     private final LockSpace space;
     private final Clock clock;
 
@@ -78,7 +81,10 @@ final class NodeClaims {
     /// Counts the host's answers that may have passed a lock on to this node. Read without `lock`.
     private final AtomicLong grants = new AtomicLong();
 
-    /// A report in flight.
+    /// By relation, the last value of `grants` at which it had a mark. Relations share buckets.
+private final long[] lastMarked = new long[MARK_BUCKETS];
+
+/// A report in flight.
     record Report(LockSync sync, long changes, long sentNanos) {}
 
     /// The claims that one stripe has granted, and its own series of ids.
@@ -245,7 +251,16 @@ final class NodeClaims {
         return peek(() -> !hasMarks || isMarked(tag, mode));
     }
 
-    @Nullable LockLease lease() {
+    /// Whether the relation may have had a mark at any time since [#grants] had that value.
+boolean wasMarkedSince(long relation, long earlierGrants) {
+return peek(() -> !hasMarks || lastMarked[bucketOf(relation)] > earlierGrants || marks.getOrDefault(LockTag.relation(relation), 0) != 0);
+}
+
+private static int bucketOf(long relation) {
+return Math.floorMod(relation, MARK_BUCKETS);
+}
+
+@Nullable LockLease lease() {
         return peek(() -> Optional.ofNullable(lease)).orElse(null);
     }
 
@@ -389,6 +404,14 @@ final class NodeClaims {
     }
 
     private void adopt(Marks newMarks) {
+if (!hasMarks) {
+Arrays.fill(lastMarked, grants.get());
+}
+marks.forEach((tag, modes) -> {
+if (modes != 0 && tag instanceof LockTag.Relation(long relation)) {
+lastMarked[bucketOf(relation)] = grants.get();
+}
+});
         if (newMarks.isComplete()) {
             marks.keySet().retainAll(newMarks.modes().keySet());
             hasMarks = true;

@@ -52,7 +52,8 @@ final class BlockParser {
                 predefined,
                 precedence,
                 source.fragments(),
-                source.hasWrite());
+                source.hasWrite(),
+                source.needsSession());
     }
 
     private Map<String, Slot> predefine() {

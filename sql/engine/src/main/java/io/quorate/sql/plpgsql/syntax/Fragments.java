@@ -42,6 +42,9 @@ final class Fragments {
         if (BodyRunner.isWrite(tree)) {
             source.noteWrite();
         }
+        if (BodyRunner.needsSession(tree)) {
+            source.noteSessionUse();
+        }
         return new Fragment.Sql(source.nextFragment(), text, source.names(), tree);
     }
 

@@ -229,6 +229,7 @@ final class SimpleCommands {
             chains = !source.accept("no");
             source.expect("chain");
         }
+        source.noteSessionUse();
         return new Command.EndTransaction(line, commits, chains);
     }
 }

@@ -22,6 +22,7 @@ final class Source {
     private int at;
     private int fragments;
     private boolean hasWrite;
+    private boolean needsSession;
     private Names names;
 
     // How far lines are counted.
@@ -225,6 +226,14 @@ final class Source {
 
     boolean hasWrite() {
         return hasWrite;
+    }
+
+    void noteSessionUse() {
+        needsSession = true;
+    }
+
+    boolean needsSession() {
+        return needsSession;
     }
 
     int fragments() {

@@ -263,6 +263,14 @@ final class Body implements BodyRunner {
     }
 
     @Override
+    public void expectSessionUse() {
+        // A delegate goes on, since the call may take another branch.
+        if (!transactions.starter().isDelegate()) {
+            transactions.starter().requireGateway();
+        }
+    }
+
+    @Override
     public void showTransitionTables(TriggerCall call) {
         trigger = call;
     }
@@ -507,9 +515,10 @@ final class Body implements BodyRunner {
                     CompiledPlan compiled = bound.planFor(bodies.planner(), values);
 
                     requireFreshLiterals(bound);
-                    if (transactions.starter().isDelegate()
-                            && !compiled.forwardability().isSuited()) {
-                        throw Restart.NEEDS_GATEWAY.error();
+                    if (compiled.physical().access().readsSystemViews()) {
+                        transactions.starter().requireGateway();
+                    } else if (!compiled.forwardability().isSuited()) {
+                        bodies.requireAll();
                     }
                     if (compiled.physical().writes()) {
                         requireWrites(() -> BodyRules.commandOf(plan, compiled.physical()));
@@ -561,6 +570,9 @@ final class Body implements BodyRunner {
 
     private StatementHandle prepareUtility(BodyStatement statement, Variables variables) {
         ClientStatements client = bodies.client();
+        if (BodyRunner.needsSession(statement.tree())) {
+            transactions.starter().requireGateway();
+        }
         BodyRules.requireAllowed(statement);
         requireWrites(() -> BodyRules.commandOf(statement));
         Statement tree = statement.tree();
@@ -672,12 +684,11 @@ final class Body implements BodyRunner {
                 description,
                 planned == null
                         ? client.portal(description, NO_VALUES)
-                        : client.portals().open(description, planned));
+                        : client.portal(description, planned));
     }
 
-    /// Cursors belong to the client's session.
     private void beginCursorStatement() {
-        ClientStatements _ = bodies.client();
+        bodies.requireAll();
         beginStatement();
     }
 
@@ -816,10 +827,9 @@ final class Body implements BodyRunner {
             if (!BodyRules.mayHandle(error, session.transactions()) || !isHandled.test(error)) {
                 throw error;
             }
-            if (transactions.starter().isDelegate()) {
-                // The error may be the delegate's own, and a leaf must not release its root's
-                // locks.
-                throw Restart.NEEDS_GATEWAY.error();
+            bodies.requireAll();
+            if (BodyRules.mayComeFromDelegate(error)) {
+                transactions.starter().requireGateway();
             }
             Cancellation.check();
             transactions.savepoints().rollbackTo(index);
@@ -837,6 +847,7 @@ final class Body implements BodyRunner {
 
     @Override
     public void endTransaction(boolean commits, boolean chains) {
+        transactions.starter().requireGateway();
         if (!mayEndTransaction()) {
             throw new QuorateException(
                     ErrorCode.INVALID_TRANSACTION_TERMINATION,

@@ -11,6 +11,7 @@ import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.transaction.Savepoints;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionListener;
+import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.sql.session.transaction.UndoLog;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class BodyCursors implements TransactionListener {
     private final Cursors cursors;
     private final Savepoints savepoints;
+    private final TransactionStarter starter;
 
     /// The open cursors that routines have used in this transaction.
     private final Map<String, Use> uses = new TreeMap<>();
@@ -36,6 +38,7 @@ final class BodyCursors implements TransactionListener {
     BodyCursors(Cursors cursors, SessionTransaction transactions) {
         this.cursors = cursors;
         savepoints = transactions.savepoints();
+        starter = transactions.starter();
         transactions.undo().register(Set.of(UndoLog.Scope.ROW_RETRY), () -> serial, this::restore);
         transactions.completion().addListener(this);
     }
@@ -71,8 +74,17 @@ final class BodyCursors implements TransactionListener {
         return cursors.find(name) != null;
     }
 
+    /// Keeps the statement on its gateway, unless a routine has opened the cursor.
+    void requireOwn(String name) {
+        Use use = uses.get(name);
+        if (use == null || use.opened() == 0) {
+            starter.requireGateway();
+        }
+    }
+
     /// The cursor that is about to move.
     NamedPortal move(String name) {
+        requireOwn(name);
         NamedPortal cursor = cursors.require(name);
         Use earlier = uses.get(name);
         uses.put(name, new Use(earlier == null ? 0 : earlier.opened(), ++serial));
@@ -80,6 +92,7 @@ final class BodyCursors implements TransactionListener {
     }
 
     void close(String name) {
+        requireOwn(name);
         cursors.require(name).close();
         Use use = uses.get(name);
         if (use != null && use.opened() > 0) {

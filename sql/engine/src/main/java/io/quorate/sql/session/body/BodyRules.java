@@ -15,15 +15,24 @@ import io.quorate.sql.parse.lex.Lexer;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.txn.api.Isolation;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
 /// Which statements a routine may run, and which errors it may handle.
-final class BodyRules {
+public final class BodyRules {
     /// Lost connections, cancels and shutdowns, I/O errors, a snapshot that is too old, bugs and corruption.
     private static final Set<String> UNHANDLED_CLASSES = Set.of("08", "57", "58", "72", "XX");
 
+    /// Missing features, the limits of a node, and session state such as `currval`.
+    private static final List<String> DELEGATE_ERRORS = List.of("0A", "53", "54", "55000");
+
     private BodyRules() {}
+
+    /// Whether a routine could meet the error only because it runs in a delegate.
+    public static boolean mayComeFromDelegate(QuorateException error) {
+        return DELEGATE_ERRORS.stream().anyMatch(error.code().sqlState()::startsWith);
+    }
 
     /// Throws for a utility statement that only a client can run.
     static void requireAllowed(BodyStatement statement) {
@@ -96,7 +105,7 @@ final class BodyRules {
 
     /// False for what does not come from the routine's own work. Handling it would hide a restart or a failure of the
     /// cluster as an error of the application.
-    static boolean mayHandle(QuorateException error, SessionTransaction transactions) {
+    public static boolean mayHandle(QuorateException error, SessionTransaction transactions) {
         Restart reason = Restart.of(error);
         // A routine runs in a session, so no caller is left to act on NEEDS_SESSION.
         if (reason != null && reason != Restart.NEEDS_SESSION) {

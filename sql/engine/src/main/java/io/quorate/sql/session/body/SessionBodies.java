@@ -1,6 +1,7 @@
 package io.quorate.sql.session.body;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -40,10 +41,9 @@ public final class SessionBodies implements Bodies {
     private final BodyCursors cursors;
     private final Cursors sessionCursors;
 
-    /// Null in a delegate.
     private @Nullable ClientStatements client;
 
-    private Allowed allowed = Allowed.STATEMENTS;
+    private Allowed allowed = Allowed.ALL;
     private @Nullable Body innermost;
 
     // What `namesVersion` stands for.
@@ -57,7 +57,10 @@ public final class SessionBodies implements Bodies {
     public enum Allowed {
         NOTHING,
         EXPRESSIONS,
-        STATEMENTS
+        /// Short statements on rows.
+        STATEMENTS,
+        /// Also long ones, loops over queries, cursors, exception handlers, CALL, DO and NOTIFY.
+        ALL
     }
 
     public SessionBodies(
@@ -77,7 +80,7 @@ public final class SessionBodies implements Bodies {
         cursors = new BodyCursors(sessionCursors, session.transactions());
     }
 
-    /// Without it, utility statements and cursors in routines go back to their gateway.
+    /// Must precede the first call of a routine.
     public void serve(ClientStatements statements) {
         client = statements;
     }
@@ -95,6 +98,7 @@ public final class SessionBodies implements Bodies {
     @Override
     public @Nullable ByteSlice currentRowKey(
             String cursor, long tableOid, Schema schema, InternalTransaction transaction) {
+        cursors.requireOwn(cursor);
         return sessionCursors.currentRowKey(cursor, tableOid, schema, transaction);
     }
 
@@ -129,10 +133,8 @@ public final class SessionBodies implements Bodies {
                     .withDetail("Calls of routines can be nested " + DEPTH_MAX + " deep.");
         }
         if (allowed == Allowed.NOTHING
-                || (client == null
-                        && innermost != null
-                        && innermost.depth() >= DELEGATE_DEPTH_MAX)) {
-            throw Restart.NEEDS_GATEWAY.error();
+                || (innermost != null && innermost.depth() >= DELEGATE_DEPTH_MAX)) {
+            session.transactions().starter().requireGateway();
         }
         Cancellation.step();
         Body body = new Body(this, innermost, caller, kind);
@@ -172,17 +174,20 @@ public final class SessionBodies implements Bodies {
     }
 
     void requireStatements() {
-        if (allowed != Allowed.STATEMENTS) {
+        if (allowed != Allowed.STATEMENTS && allowed != Allowed.ALL) {
             throw Restart.NEEDS_GATEWAY.error();
         }
     }
 
-    /// Throws in a delegate.
-    ClientStatements client() {
-        if (client == null) {
+    void requireAll() {
+        if (allowed != Allowed.ALL) {
             throw Restart.NEEDS_GATEWAY.error();
         }
-        return client;
+    }
+
+    ClientStatements client() {
+        requireAll();
+        return Check.present(client, "the session is set up");
     }
 
     SessionScope session() {

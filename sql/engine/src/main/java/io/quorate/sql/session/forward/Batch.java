@@ -86,7 +86,7 @@ final class Batch {
                     bytes <= BYTES_MAX
                             && !statement.plan().locks().hasOnDemandMembers()
                             && (!statement.writes() || readLocks.tryBeginWriting())
-                            && tryLock(statement.plan().locks().all())
+                            && readLocks.tryLockUncontended(statement.plan().locks().all())
                             && transactions
                                     .guard()
                                     .admitForwarded(
@@ -107,26 +107,13 @@ final class Batch {
     private boolean admit(NestedTables nested) {
         return !nested.ranStatements()
                 || (!nested.locksOnDemand()
-                        && tryLock(nested.locks())
+                        && readLocks.tryLockUncontended(nested.locks())
                         && transactions
                                 .guard()
                                 .admitForwarded(
                                         schema,
                                         nested.scannedIn(schema),
                                         nested.changedIn(schema)));
-    }
-
-    /// A contended table is left to the gateway's own run, so that the lock's host is asked only once.
-    private boolean tryLock(List<NestedTables.Lock> wanted) {
-        SessionLocks locks = transactions.locks();
-        for (NestedTables.Lock lock : wanted) {
-            TableLockMode mode = readLocks.modeOf(lock);
-            if ((!locks.holds(lock.tag(), mode) && locks.isContended(lock.tag(), mode))
-                    || !locks.tryLock(lock.tag(), mode, SessionLocks.Scope.TRANSACTION)) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /// Drops the later statements with their table locks and pins. They take them again in their turn.
@@ -151,7 +138,7 @@ final class Batch {
             }
         }
         int held = transactions.locks().mark();
-        return tryLock(ofSequences)
+        return readLocks.tryLockUncontended(ofSequences)
                 && (transactions.locks().mark() == held || transactions.guard().isNewest(schema));
     }
 

@@ -27,38 +27,57 @@ record Candidate(StatementHandle handle, CompiledPlan plan, ForwardRequest.Call 
             NestedTables nested,
             Schema schema,
             SessionFormat format) {
-        StatementHandle handle = invocation.handle();
         PhysicalPlan physical = plan.physical();
+        // It locks only the rows that are fetched.
+        if (physical.kind() == PhysicalPlan.Kind.SELECT
+                && (physical.writes() || nested.writes())
+                && invocation.rowsMax() > 0) {
+            return null;
+        }
+        return canSend(invocation, plan, schema, format) && plan.forwardability().claimRun(format)
+                ? new Candidate(invocation.handle(), plan, callOf(invocation, plan, nested))
+                : null;
+    }
+
+    /// Whether a request can carry the statement's text and values, and a reply its rows.
+    ///
+    /// @param plan null for DO and CALL, as in the next
+    static boolean canSend(
+            Invocation invocation,
+            @Nullable CompiledPlan plan,
+            Schema schema,
+            SessionFormat format) {
+        StatementHandle handle = invocation.handle();
         List<SqlType> parameters = handle.parameters();
-        List<SqlType> columns = RowBytes.typesOf(physical);
-        boolean isQuery = physical.kind() == PhysicalPlan.Kind.SELECT;
         long bytes =
                 handle.source().length()
                         + (parameters.isEmpty() ? 0 : ValueSize.ofRow(invocation.values()));
-        if (bytes > BYTES_MAX
-                // It locks only the rows that are fetched.
-                || (isQuery && (physical.writes() || nested.writes()) && invocation.rowsMax() > 0)
+        return bytes <= BYTES_MAX
                 // A delegate would get the base types, and unchecked values of later statements.
-                || handle.hasDomains(schema)
-                || !areSupported(parameters)
-                || !areSupported(columns)
-                || !handle.readsAlike(format)
-                || !plan.forwardability().claimRun(format)) {
-            return null;
-        }
-        RowBytes values = new RowBytes(parameters);
+                && !handle.hasDomains(schema)
+                && areSupported(parameters)
+                && areSupported(columnsOf(handle, plan))
+                && handle.readsAlike(format);
+    }
+
+    static ForwardRequest.Call callOf(
+            Invocation invocation, @Nullable CompiledPlan plan, NestedTables nested) {
+        StatementHandle handle = invocation.handle();
+        RowBytes values = new RowBytes(handle.parameters());
         values.add(invocation.values());
-        return new Candidate(
-                handle,
-                plan,
-                new ForwardRequest.Call(
-                        handle.source(),
-                        RowBytes.oidsOf(parameters),
-                        values.bytes(),
-                        RowBytes.oidsOf(columns),
-                        isQuery ? invocation.rowsMax() : 0,
-                        nested,
-                        handle.choice().customRuns()));
+        boolean isQuery = plan != null && plan.physical().kind() == PhysicalPlan.Kind.SELECT;
+        return new ForwardRequest.Call(
+                handle.source(),
+                RowBytes.oidsOf(handle.parameters()),
+                values.bytes(),
+                RowBytes.oidsOf(columnsOf(handle, plan)),
+                isQuery ? invocation.rowsMax() : 0,
+                nested,
+                handle.choice().customRuns());
+    }
+
+    private static List<SqlType> columnsOf(StatementHandle handle, @Nullable CompiledPlan plan) {
+        return plan == null ? RowBytes.typesOf(handle) : RowBytes.typesOf(plan.physical());
     }
 
     private static boolean areSupported(List<SqlType> types) {

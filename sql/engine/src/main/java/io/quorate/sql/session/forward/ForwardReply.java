@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param tableLocks those that the statements of a leaf took; null if its root is to keep all that it took for them
 /// @param correction of the request's route; null if that is right
 /// @param usage the counts of the statements that succeeded; null for none
+/// @param effects null unless it answers a routine run
 public record ForwardReply(
         List<Result> results,
         Ending ending,
@@ -38,7 +39,8 @@ public record ForwardReply(
         boolean isMisplaced,
         @Nullable List<Lock> tableLocks,
         @Added(1) @Nullable RegionLocation correction,
-        @Added(2) @Nullable List<UsageTally.Count> usage) {
+        @Added(2) @Nullable List<UsageTally.Count> usage,
+        @Added(3) RoutineWire.@Nullable Effects effects) {
     /// Nothing has happened.
     public static ForwardReply refusing(ForwardRequest request, Ending ending) {
         return new ForwardReply(
@@ -52,7 +54,13 @@ public record ForwardReply(
                 false,
                 null,
                 null,
+                null,
                 null);
+    }
+
+    /// Null unless a routine run has ended in an error for the client.
+    RoutineWire.@Nullable Failure failure() {
+        return effects == null ? null : effects.failure();
     }
 
     /// Counts the statements, once the gateway has accepted their results.

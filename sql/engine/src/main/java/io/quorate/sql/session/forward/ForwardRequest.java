@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param explain null unless a report is wanted in place of rows
 /// @param route null for a sibling leaf, and before cluster version 4
 /// @param transactionId of a leaf's root; null if it has none yet
+/// @param routine null unless it is a routine run
 public record ForwardRequest(
         ByteSlice session,
         long schemaVersion,
@@ -34,7 +35,27 @@ public record ForwardRequest(
         List<Call> calls,
         PlanReport.@Nullable Format explain,
         @Added(1) @Nullable Route route,
-        @Added(2) @Nullable Timestamp transactionId) {
+        @Added(2) @Nullable Timestamp transactionId,
+        @Added(3) RoutineWire.@Nullable Start routine) {
+
+    ForwardRequest asRoutineRun(RoutineWire.Start start) {
+        return new ForwardRequest(
+                session,
+                schemaVersion,
+                transactionMicros,
+                statementMicros,
+                limitMillis,
+                holdsAdvisoryLocks,
+                hiddenRows,
+                sequences,
+                scope,
+                calls,
+                explain,
+                route,
+                transactionId,
+                start);
+    }
+
     /// Why the request was sent to this node: the gateway takes it for the leader of the key.
     ///
     /// @param regionVersion of the borders that the gateway knows

@@ -6,6 +6,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.lease.SchemaPin;
@@ -32,6 +33,7 @@ import io.quorate.sql.session.runner.Route;
 import io.quorate.sql.session.runner.Router;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.SessionSequences;
+import io.quorate.sql.session.state.NoticeQueue;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.TransactionBlock;
@@ -49,6 +51,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,10 +94,12 @@ public final class Forwarder implements TransactionListener {
     private final SessionSequences sequences;
 
     private final BooleanSupplier hasOnePortal;
+    private final BooleanSupplier hasCursor;
     private final BooleanSupplier hasUpdatableCursor;
     private final Requests requests;
     private final WholeForwarder wholes;
     private final LeafForwarder leaves;
+    private final RoutineForwarder routines;
     private final Deque<Ahead> ahead = new ArrayDeque<>();
     private Pipeline pipeline = Pipeline.NONE;
 
@@ -129,18 +134,22 @@ public final class Forwarder implements TransactionListener {
     private record Ahead(String source, ForwardedResult result) {}
 
     /// @param hasOnePortal whether no other portal is open, which could read between the statements of a pipeline
+    /// @param hasCursor whether a cursor is open, which a routine could name
     /// @param hasUpdatableCursor whether a cursor is open that must learn of deleted and moved rows
     public Forwarder(
             ForwardingNode node,
             RowStatements statements,
             SessionSequences sequences,
+            NoticeQueue notices,
             BooleanSupplier hasOnePortal,
+            BooleanSupplier hasCursor,
             BooleanSupplier hasUpdatableCursor) {
         this.node = node;
         this.statements = statements;
         this.sequences = sequences;
 
         this.hasOnePortal = hasOnePortal;
+        this.hasCursor = hasCursor;
         this.hasUpdatableCursor = hasUpdatableCursor;
         session = statements.session();
         active = session.transactions().active();
@@ -152,6 +161,7 @@ public final class Forwarder implements TransactionListener {
         requests = new Requests(session);
         wholes = new WholeForwarder(node, session, sequences, requests);
         leaves = new LeafForwarder(node, session, sequences, requests);
+        routines = new RoutineForwarder(node, session, sequences, notices, requests, wholes);
     }
 
     public void setPipeline(Pipeline following) {
@@ -160,12 +170,28 @@ public final class Forwarder implements TransactionListener {
 
     /// @param explain null unless the statement runs for EXPLAIN ANALYZE
     public Forwarding of(Invocation invocation, PlanReport.@Nullable Format explain) {
+        if (block.isInRoutine()) {
+            return Forwarding.NONE;
+        }
         return new Forwarding() {
             @Override
             public @Nullable ForwardedResult run(Schema schema, RowStatement statement) {
+                if (routines.isWatching()) {
+                    return move(invocation, statement, explain);
+                }
                 return ahead.isEmpty()
                         ? runNext(invocation, statement, schema, explain)
                         : takeAhead(invocation.handle());
+            }
+
+            @Override
+            public void keepHere() {
+                routines.keepHere();
+            }
+
+            @Override
+            public void end() {
+                routines.endStatement();
             }
 
             @Override
@@ -213,22 +239,180 @@ public final class Forwarder implements TransactionListener {
             RowStatement statement,
             Schema schema,
             PlanReport.@Nullable Format explain) {
-        if (!block.isInRoutine()) {
-            endObservation();
-        }
+        endLastStatement();
         if (!isEnabled()) {
             return null;
         }
+        Located located = locate(invocation, schema);
+        ForwardedResult result = forward(located, statement, schema, explain);
+        if (result == null) {
+            observe(located, schema);
+        }
+        return result;
+    }
+
+    private void endLastStatement() {
+        endObservation();
         if (lastPlan != null && lastValues == null) {
             lastValues = sequences.endJournal();
         }
-        Located located = locate(invocation, schema);
-        ForwardedResult result = forward(located, statement, schema, explain);
-        if (result == null && schema.temporaryNamespace() == null) {
-            observed = located;
-            session.nestedTables().start();
+    }
+
+    /// Before a statement runs here.
+    private void observe(Located statement, Schema schema) {
+        if (schema.temporaryNamespace() != null) {
+            return;
         }
-        return result;
+        observed = statement;
+        session.nestedTables().start();
+        if (statement.plan().mayRunVolatileRoutine()
+                && !statement.isAt(node.env().node())
+                && canMove(statement.invocation(), statement.plan(), schema)) {
+            routines.watch(statement.invocation().handle());
+        }
+    }
+
+    /// Runs a DO or CALL, which begins here and may move. Returns its rows.
+    public List<@Nullable Object[]> runRoutine(
+            Invocation invocation, Supplier<List<@Nullable Object[]>> here) {
+        if (!isEnabled()) {
+            return here.get();
+        }
+        endLastStatement();
+        boolean standsAlone = block.standsAlone();
+        try {
+            List<@Nullable Object[]> rows = null;
+            while (rows == null) {
+                rows = runWatched(invocation, here);
+                rows = rows == null ? moveRoutine(invocation, standsAlone) : rows;
+            }
+            return rows;
+        } finally {
+            session.nestedTables().clear();
+            routines.endStatement();
+        }
+    }
+
+    /// Null if it is to move.
+    private @Nullable List<@Nullable Object[]> runWatched(
+            Invocation invocation, Supplier<List<@Nullable Object[]>> here) {
+        if (canMove(invocation, null, session.schema())) {
+            session.nestedTables().start();
+            routines.watch(invocation.handle());
+        }
+        try {
+            List<@Nullable Object[]> rows = here.get();
+            if (routines.isWatching()) {
+                routines.noteSuited(invocation.handle());
+            }
+            return rows;
+        } catch (QuorateException error) {
+            if (Restart.of(error) != Restart.NEEDS_LEADER) {
+                throw error;
+            }
+            return null;
+        }
+    }
+
+    /// Null if it has to run here after all, as for the next.
+    private @Nullable List<@Nullable Object[]> moveRoutine(
+            Invocation invocation, boolean standsAlone) {
+        StatementHandle handle = invocation.handle();
+        Home home = routines.undo();
+        NestedTables used = session.nestedTables().end();
+        Schema schema = session.schema();
+        if (!canMove(invocation, null, schema)) {
+            return null;
+        }
+        boolean commits = standsAlone && canDelegateCommit() && routines.suitsReceipt(null);
+        ForwardReply reply =
+                routines.send(
+                        handle,
+                        new RoutineCall(
+                                Candidate.callOf(invocation, null, used),
+                                null,
+                                commits,
+                                home,
+                                schema,
+                                null));
+        if (reply == null || reply.results().isEmpty()) {
+            return null;
+        }
+        routines.noteSuited(handle);
+        ForwardReply.Result result = reply.results().getFirst();
+        List<@Nullable Object[]> rows = new ArrayList<>(1);
+        RowBytes.read(RowBytes.typesOf(handle), result.rowCount(), result.rows())
+                .forEachRemaining(rows::add);
+        return rows;
+    }
+
+    private @Nullable ForwardedResult move(
+            Invocation invocation, RowStatement statement, PlanReport.@Nullable Format explain) {
+        Home home = routines.undo();
+        endObservation();
+        Schema schema = session.schema();
+        Located located = locate(invocation, schema);
+        CompiledPlan plan = located.plan();
+        if (canMove(invocation, plan, schema)) {
+            boolean commits =
+                    statement.has(Fact.STANDS_ALONE)
+                            && canDelegateCommit()
+                            && routines.suitsReceipt(plan);
+            Candidate moved =
+                    new Candidate(
+                            invocation.handle(),
+                            plan,
+                            Candidate.callOf(invocation, plan, located.nested()));
+            ForwardedResult result = sendRoutine(moved, commits, home, schema, explain);
+            if (result != null) {
+                statement.movedTo(commits ? Route.Place.WHOLE : Route.Place.LEAF);
+                return result;
+            }
+        }
+        statement.note(Fact.FORWARDING_FAILED);
+        observe(located, schema);
+        return null;
+    }
+
+    private @Nullable ForwardedResult sendRoutine(
+            Candidate statement,
+            boolean commits,
+            Home home,
+            Schema schema,
+            PlanReport.@Nullable Format explain) {
+        ForwardReply reply =
+                routines.send(
+                        statement.handle(),
+                        new RoutineCall(
+                                statement.call(),
+                                statement.plan(),
+                                commits,
+                                home,
+                                schema,
+                                explain));
+        if (reply == null) {
+            return null;
+        }
+        statement.notePlacement(reply);
+        if (reply.results().isEmpty()) {
+            statement.noteReturned(reply.ending());
+            return null;
+        }
+        return statement.resultOf(reply.results().getFirst(), home.node());
+    }
+
+    /// @param plan null for DO and CALL
+    private boolean canMove(Invocation invocation, @Nullable CompiledPlan plan, Schema schema) {
+        return allowsRoutineRun(schema)
+                && canDelegate(schema)
+                && Candidate.canSend(invocation, plan, schema, session.format())
+                && (plan == null
+                        || (!plan.physical().access().readsSystemViews()
+                                && plan.forwardability().readsAlike(session.format())));
+    }
+
+    private boolean allowsRoutineRun(Schema schema) {
+        return routines.isAvailable(schema) && !hasCursor.getAsBoolean();
     }
 
     private Located locate(Invocation invocation, Schema schema) {
@@ -395,6 +579,13 @@ public final class Forwarder implements TransactionListener {
         Candidate only = batch.check(statement.invocation(), statement.plan(), statement.nested());
         if (only == null) {
             return null;
+        }
+        if ((statement.nested().ranStatements() || statement.plan().triggers().likelyWrite())
+                && allowsRoutineRun(schema)
+                && routines.hasCheapSeed()) {
+            boolean commits =
+                    route.place().is(Route.Place.WHOLE) && routines.suitsReceipt(only.plan());
+            return sendRoutine(only, commits, home, schema, explain);
         }
         if (route.place().is(Route.Place.WHOLE)) {
             return wholes.run(only, route, home, schema, explain);
@@ -662,10 +853,7 @@ public final class Forwarder implements TransactionListener {
 
     /// At a Sync, or the end of a simple query.
     public void endRequest() {
-        endObservation();
-        if (lastPlan != null && lastValues == null) {
-            lastValues = sequences.endJournal();
-        }
+        endLastStatement();
         sequences.dropUnused();
     }
 

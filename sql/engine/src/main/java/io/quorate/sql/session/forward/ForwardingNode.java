@@ -11,6 +11,7 @@ import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.txn.internal.LeafTransactions;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class ForwardingNode {
     private static final long WAIT_NANOS_MIN = 2_000_000;
     private static final long WAIT_NANOS_MAX = 20_000_000;
+
+    /// No limit in practice: a [PolledCall] ends when its polls get no answer.
+    private static final long POLLED_CALL_NANOS = TimeUnit.DAYS.toNanos(365);
 
     private final Env env;
     private final @Nullable LeafTransactions leaves;
@@ -90,7 +94,9 @@ public final class ForwardingNode {
                                 home.node(),
                                 isUpgrading() ? ForwardWire.WITHIN_RELEASE : ForwardWire.SERVICE,
                                 request,
-                                ForwardWire.CALL_NANOS);
+                                request.routine() == null
+                                        ? ForwardWire.CALL_NANOS
+                                        : POLLED_CALL_NANOS);
         if (result instanceof CallResult.Answered<ForwardReply>(ForwardReply reply)) {
             lastCallNanos = env.clock().nanos() - beganNanos;
             if (reply.correction() != null) {

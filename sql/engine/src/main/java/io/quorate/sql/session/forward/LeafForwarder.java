@@ -82,7 +82,7 @@ final class LeafForwarder {
                     requests.of(
                             schema,
                             new InLeaf(fork.seed(), false, !deferred.isEmpty()),
-                            statements,
+                            statements.stream().map(Candidate::call).toList(),
                             sequences.state(schema),
                             active.hiddenRows(),
                             explain,
@@ -125,10 +125,7 @@ final class LeafForwarder {
         boolean writes = false;
         for (Candidate statement : statements) {
             writes |= statement.writes();
-            writerId.beforeReading(root, statement.plan());
-            if (writes && !statement.plan().tablesWithVersions().isEmpty()) {
-                writerId.get(root);
-            }
+            writerId.beforeForwarding(root, statement.plan(), writes);
         }
         return writes && writerId.beginWrite();
     }
@@ -176,7 +173,7 @@ final class LeafForwarder {
                         requests.of(
                                 schema,
                                 new InLeaf(fork.seed(), true, true),
-                                List.of(statements.get(i)),
+                                List.of(statements.get(i).call()),
                                 new SequenceState(before.current(), before.lastOid(), drawn.get(i)),
                                 active.hiddenRows() + i * HIDDEN_ROWS_PER_SIBLING,
                                 null,

@@ -7,7 +7,6 @@ import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionClock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -61,14 +60,13 @@ final class Requests {
     ForwardRequest of(
             Schema schema,
             ForwardRequest.Scope scope,
-            List<Candidate> statements,
+            List<ForwardRequest.Call> calls,
             SequenceState sequences,
             int hiddenRows,
             PlanReport.@Nullable Format explain,
             @Nullable Home home) {
         SessionClock clock = session.transactions().clock();
-        List<ForwardRequest.Call> calls = new ArrayList<>(statements.size());
-        statements.forEach(statement -> calls.add(statement.call()));
+
         return new ForwardRequest(
                 sessionKey(),
                 schema.version(),
@@ -84,6 +82,7 @@ final class Requests {
                 home == null
                         ? null
                         : new ForwardRequest.Route(home.key(), home.region().epoch().version()),
-                session.transactions().writerId().ifAssigned());
+                session.transactions().writerId().ifAssigned(),
+                null);
     }
 }

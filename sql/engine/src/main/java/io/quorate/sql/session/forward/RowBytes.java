@@ -3,7 +3,9 @@ package io.quorate.sql.session.forward;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import java.util.ArrayList;
@@ -39,6 +41,11 @@ public final class RowBytes {
         List<SqlType> types = new ArrayList<>(plan.columns().size());
         plan.columns().forEach(column -> types.add(column.type()));
         return types;
+    }
+
+    public static List<SqlType> typesOf(StatementHandle utility) {
+        List<OutputColumn> columns = utility.outputs();
+        return columns == null ? List.of() : columns.stream().map(OutputColumn::type).toList();
     }
 
     public static List<Integer> oidsOf(List<SqlType> types) {

@@ -14,6 +14,7 @@ import io.quorate.sql.session.state.SessionScope;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards a change that is its whole transaction. The other node commits it, together with a receipt that holds the reply.
@@ -45,6 +46,34 @@ final class WholeForwarder {
         if (!isOptimistic) {
             statement.plan().contention().noteLockingRun();
         }
+        ForwardReply reply =
+                send(
+                        statement.call(),
+                        isOptimistic,
+                        home,
+                        schema,
+                        explain,
+                        request -> node.call(home, request));
+        if (reply == null) {
+            return null;
+        }
+        statement.notePlacement(reply);
+        node.count(reply.results().size(), reply.results().isEmpty());
+        if (reply.results().isEmpty()) {
+            statement.noteReturned(reply.ending());
+            return null;
+        }
+        return statement.resultOf(reply.results().getFirst(), home.node());
+    }
+
+    /// Sends a statement with a receipt, and returns its certain outcome. Null if it could not be sent.
+    @Nullable ForwardReply send(
+            ForwardRequest.Call call,
+            boolean isOptimistic,
+            Home home,
+            Schema schema,
+            PlanReport.@Nullable Format explain,
+            Function<ForwardRequest, CallResult<ForwardReply>> transport) {
         Receipt receipt =
                 node.leaves().openReceipt(Keys.receiptsNear(home.key(), home.region().range()));
         if (receipt == null) {
@@ -54,24 +83,20 @@ final class WholeForwarder {
                 requests.of(
                         schema,
                         new ForwardRequest.Whole(receipt, isOptimistic),
-                        List.of(statement),
+                        List.of(call),
                         sequences.state(schema),
                         0,
                         explain,
                         home);
-        ForwardReply reply = replyOf(node.call(home, request), request, receipt);
-        statement.notePlacement(reply);
+        ForwardReply reply = replyOf(transport.apply(request), request, receipt);
         sequences.continueFrom(reply.sequences(), schema);
-        node.count(reply.results().size(), reply.results().isEmpty());
-        if (reply.results().isEmpty()) {
-            statement.noteReturned(reply.ending());
-            return null;
+        if (!reply.results().isEmpty()) {
+            reply.addUsageTo(session.usage().tally());
         }
-        reply.addUsageTo(session.usage().tally());
         if (reply.ending() == Ending.COMMITTED) {
             session.login().client().afterCommit();
         }
-        return statement.resultOf(reply.results().getFirst(), home.node());
+        return reply;
     }
 
     private ForwardReply replyOf(

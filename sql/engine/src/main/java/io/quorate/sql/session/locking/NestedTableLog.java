@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the [NestedTables] of the client's statement, from [#start] to [#end]. For the session's thread.
@@ -24,6 +25,7 @@ public final class NestedTableLog {
     private final SortedSet<Long> scanned = new TreeSet<>();
     private final SortedSet<Lock> locks = new TreeSet<>(ORDER);
     private final List<PlanKeys.Run> runs = new ArrayList<>(0);
+    private @Nullable Consumer<CompiledPlan> listener;
     private boolean isStarted;
     private boolean writes;
     private boolean locksOnDemand;
@@ -36,9 +38,21 @@ public final class NestedTableLog {
         isStarted = true;
     }
 
-    /// A routine runs this plan.
-    @SuppressWarnings("ReferenceEquality") // A loop repeats one plan.
+    /// Shows a listener each plan before it runs; null for none. The listener may throw.
+    public void setListener(@Nullable Consumer<CompiledPlan> next) {
+        listener = next;
+    }
+
+    /// A routine is about to run this plan.
     public void add(CompiledPlan compiled, @Nullable Object[] parameters) {
+        collect(compiled, parameters);
+        if (listener != null) {
+            listener.accept(compiled);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A loop repeats one plan.
+    private void collect(CompiledPlan compiled, @Nullable Object[] parameters) {
         PhysicalPlan plan = compiled.physical();
         if (!isStarted || plan == last) {
             return;

@@ -205,6 +205,11 @@ public final class Cursors implements PortalOwner, TransactionListener {
         return open.size() <= 1;
     }
 
+    /// Whether a cursor of DECLARE or OPEN is open.
+    public boolean hasDeclared() {
+        return open.values().stream().anyMatch(entry -> entry.portal() instanceof DeclaredCursor);
+    }
+
     public void closeAll() {
         closeIf(_ -> true);
     }

@@ -2,6 +2,7 @@ package io.quorate.sql.session.portal;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.session.prepared.StatementHandle;
@@ -11,15 +12,18 @@ import io.quorate.sql.session.runner.Route;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementResult;
 import io.quorate.sql.session.runner.StatementRunner;
-import io.quorate.sql.session.state.Activity;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The portal of a statement that reads or changes rows. It runs at its first execution.
 public final class RowPortal implements QueryPortal {
     private final StatementRunner runner;
-    private final Activity activity;
+
+    /// Is given the text at each execution.
+    private final Consumer<String> onRun;
+
     private final StatementHandle handle;
     private final RowStatement statement;
 
@@ -34,15 +38,15 @@ public final class RowPortal implements QueryPortal {
     private long affectedRows;
     private long returnedRows;
 
-    RowPortal(
+    public RowPortal(
             StatementRunner runner,
-            Activity activity,
+            Consumer<String> onRun,
             StatementHandle handle,
             RowStatement statement,
             IntFunction<Forwarding> forwarding) {
         this.forwarding = forwarding;
         this.runner = runner;
-        this.activity = activity;
+        this.onRun = onRun;
         this.handle = handle;
         this.statement = statement;
     }
@@ -59,21 +63,14 @@ public final class RowPortal implements QueryPortal {
 
     @Override
     public Outcome execute(int rowsMax, RowSink sink) {
-        activity.runs(handle.text());
+        onRun.accept(handle.text());
         boolean succeeded = false;
         try {
-            if (!isBegun) {
-                begin(rowsMax > 0, forwarding.apply(Math.max(0, rowsMax)));
+            if (isBegun) {
+                fetch(rowsMax, sink, Forwarding.NONE);
+            } else {
+                beginAndFetch(rowsMax, sink);
             }
-            isDone =
-                    isDone
-                            || result == null
-                            || !result.fetch(
-                                    rowsMax,
-                                    row -> {
-                                        sink.row(row);
-                                        returnedRows++;
-                                    });
             succeeded = true;
             return isDone ? new Outcome.Complete(tag()) : new Outcome.Suspended();
         } catch (QuorateException error) {
@@ -85,10 +82,47 @@ public final class RowPortal implements QueryPortal {
         }
     }
 
+    /// A query calls its functions as it is fetched, so it may move to another node until it has returned a row.
+    private void beginAndFetch(int rowsMax, RowSink sink) {
+        Forwarding elsewhere = forwarding.apply(Math.max(0, rowsMax));
+        try {
+            for (boolean isFirst = true; ; isFirst = false) {
+                try {
+                    begin(
+                            isFirst
+                                    ? runner.run(statement, rowsMax > 0, elsewhere)
+                                    : runner.forwardOrRun(statement, elsewhere));
+                    fetch(rowsMax, sink, elsewhere);
+                    return;
+                } catch (QuorateException error) {
+                    if (Restart.of(error) != Restart.NEEDS_LEADER || elsewhere == Forwarding.NONE) {
+                        throw error;
+                    }
+                    close();
+                }
+            }
+        } finally {
+            elsewhere.end();
+        }
+    }
+
+    private void fetch(int rowsMax, RowSink sink, Forwarding elsewhere) {
+        isDone =
+                isDone
+                        || result == null
+                        || !result.fetch(
+                                rowsMax,
+                                row -> {
+                                    elsewhere.keepHere();
+                                    sink.row(row);
+                                    returnedRows++;
+                                });
+    }
+
     @Override
     public void declare() {
-        activity.runs(handle.text());
-        begin(true, Forwarding.NONE);
+        onRun.accept(handle.text());
+        begin(runner.run(statement, true, Forwarding.NONE));
     }
 
     @Override
@@ -124,8 +158,7 @@ public final class RowPortal implements QueryPortal {
         return result instanceof ForwardedResult forwarded ? forwarded : null;
     }
 
-    private void begin(boolean inParts, Forwarding elsewhere) {
-        StatementResult begun = runner.run(statement, inParts, elsewhere);
+    private void begin(StatementResult begun) {
         result = begun;
         affectedRows = begun.affectedRows();
         isBegun = true;

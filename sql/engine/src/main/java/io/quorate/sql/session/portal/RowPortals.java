@@ -23,7 +23,7 @@ public record RowPortals(
 
     /// For a statement of a routine, which has plans of its own.
     public RowPortal open(StatementHandle description, RowStatement statement) {
-        return new RowPortal(runner, activity, description, statement, _ -> Forwarding.NONE);
+        return new RowPortal(runner, activity::runs, description, statement, _ -> Forwarding.NONE);
     }
 
     public RowPortal openForwardable(StatementHandle handle, @Nullable Object[] values) {
@@ -55,6 +55,6 @@ public record RowPortals(
             IntFunction<Forwarding> forwarding) {
         RowStatement statement =
                 new RowStatement(schema -> planner.planOf(handle, values, schema), values, meter);
-        return new RowPortal(runner, activity, handle, statement, forwarding);
+        return new RowPortal(runner, activity::runs, handle, statement, forwarding);
     }
 }

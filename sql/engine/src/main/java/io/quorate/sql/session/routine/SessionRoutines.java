@@ -226,6 +226,12 @@ public final class SessionRoutines {
             RoutineDescriptor routine, Schema schema, Supplier<@Nullable Object> call) {
         session.transactions().guard().noteCall(routine);
         List<RoutineDescriptor.Setting> settings = routine.attributes().settings();
+        for (RoutineDescriptor.Setting setting : settings) {
+            // A delegate has another login than the client, and outlives it.
+            if (!setting.name().equals("search_path")) {
+                session.transactions().starter().requireGateway();
+            }
+        }
         return routine.attributes().isSecurityDefiner()
                 ? session.roles()
                         .asDefiner(definerOf(routine, schema), () -> withSettings(settings, call))

@@ -176,7 +176,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
             case NEWER_ROW, STALE_PLAN -> restartWithLocks() || restartTransaction(true);
             case NEEDS_SESSION_TRANSACTION -> moveToSessionTransaction();
             // These are for a COPY, a DDL statement or a gateway around this statement.
-            case STALE_PARTITION, STALE_CATALOG, NEEDS_GATEWAY, NEEDS_SESSION ->
+            case STALE_PARTITION, STALE_CATALOG, NEEDS_GATEWAY, NEEDS_LEADER, NEEDS_SESSION ->
                     restartTransaction(false);
             case null ->
                     restartTransaction(
@@ -209,6 +209,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
         completion.abandonAlone();
         // Nothing conflicted, so the client expects no gap in its sequences.
         runner.sequences().putBack(runner.sequences().endJournal(), visibleSchema.schema());
+        runner.sequences().startJournal();
         statement.note(Fact.NEEDS_SESSION_TRANSACTION);
         commitsItself = false;
         restarts = 0;

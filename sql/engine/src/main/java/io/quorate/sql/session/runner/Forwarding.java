@@ -11,6 +11,12 @@ public interface Forwarding {
     /// sequence values, which it will use, is left of an attempt then.
     @Nullable ForwardedResult run(Schema schema, RowStatement statement);
 
+    /// The statement runs here and is about to return a row, so it can no longer [move][io.quorate.common.error.Restart#NEEDS_LEADER].
+    default void keepHere() {}
+
+    /// Its first fetch has ended, in whatever way.
+    default void end() {}
+
     /// The route on which [#run] would send the statement; null if it would run here.
     default @Nullable Route predict(Schema schema, RowStatement statement) {
         return null;

@@ -90,6 +90,17 @@ public final class RowStatement {
         route = chosen;
     }
 
+    /// Corrects the place of a statement that began on its gateway.
+    public void movedTo(Route.Place place) {
+        Route begun = lastRoute();
+        route =
+                new Route(
+                        new Route.Choice<>(place, "one other node leads the keys of its routines"),
+                        begun.view(),
+                        begun.locks(),
+                        place == Route.Place.WHOLE);
+    }
+
     public Route lastRoute() {
         return Check.present(route, "it has run");
     }

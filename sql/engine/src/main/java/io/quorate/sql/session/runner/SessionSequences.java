@@ -27,6 +27,9 @@ public final class SessionSequences {
     /// A session with more values of `currval` forwards only the last.
     private static final int FORWARDED_MAX = 32;
 
+    /// Later values are not recorded, and leave a gap if their statement runs again.
+    private static final int JOURNAL_MAX = 4_096;
+
     private final Sequences sequences;
     private final SessionScope session;
     private final SequenceCache cache;
@@ -121,6 +124,19 @@ public final class SessionSequences {
         journal = new ArrayList<>(1);
     }
 
+    /// Starts the journal. The result puts its values back, and restores those of `currval` and `lastval`.
+    public Runnable restartPoint() {
+        Map<Long, Long> current = new TreeMap<>(currentValues);
+        long last = lastOid;
+        startJournal();
+        return () -> {
+            putBack(endJournal(), session.schema());
+            currentValues.clear();
+            currentValues.putAll(current);
+            lastOid = last;
+        };
+    }
+
     /// Empty without [#startJournal].
     public List<Values> endJournal() {
         List<Values> entries = journal;
@@ -178,7 +194,7 @@ public final class SessionSequences {
             throw error;
         } finally {
             journal = outer;
-            if (outer != null) {
+            if (outer != null && outer.size() < JOURNAL_MAX) {
                 outer.addAll(drawn);
             }
         }
@@ -226,7 +242,7 @@ public final class SessionSequences {
                         expectedValues > 1 && fits(sequence, expectedType) ? expectedValues : 1);
         expectedValues = Math.max(0, expectedValues - 1);
         transaction.dependOn(sequences.loggedAt());
-        if (journal != null) {
+        if (journal != null && journal.size() < JOURNAL_MAX) {
             append(journal, sequence, value);
         }
         currentValues.put(oid, value);

@@ -3,9 +3,7 @@ package io.quorate.sql.session.runner;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.RandomSource;
-import io.quorate.common.error.Restart;
 import io.quorate.sql.api.Session.Notice;
-import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -63,22 +61,7 @@ record StatementCalls(
 
     /// For what only the client's own session knows or may do.
     private void requireGateway() {
-        if (transactions().starter().isDelegate()) {
-            throw Restart.NEEDS_GATEWAY.error();
-        }
-    }
-
-    /// A delegate has another login than the client, and outlives it, so the only SET clause that it applies is `search_path`.
-    private void requireSettingsOf(long routineOid) {
-        RoutineDescriptor routine =
-                transactions().starter().isDelegate() ? schema.routine(routineOid) : null;
-        if (routine != null) {
-            for (RoutineDescriptor.Setting setting : routine.attributes().settings()) {
-                if (!setting.name().equals("search_path")) {
-                    throw Restart.NEEDS_GATEWAY.error();
-                }
-            }
-        }
+        transactions().starter().requireGateway();
     }
 
     @Override
@@ -89,7 +72,6 @@ record StatementCalls(
     @Override
     public @Nullable Object callRoutine(
             int oid, Signature signature, @Nullable Object[] arguments) {
-        requireSettingsOf(oid);
         return functions.routines().call(this, schema, oid, signature, arguments);
     }
 
@@ -105,7 +87,6 @@ record StatementCalls(
 
     @Override
     public @Nullable ByteSlice currentRowKey(String cursor, long tableOid) {
-        requireGateway();
         return functions.bodies().get().currentRowKey(cursor, tableOid, schema, transaction);
     }
 
@@ -153,7 +134,6 @@ record StatementCalls(
                         new TsVectorTrigger(call, this).fire(builtIn);
             };
         }
-        requireSettingsOf(call.trigger().functionOid());
         return functions.triggers().fire(call, schema, this);
     }
 
@@ -293,7 +273,6 @@ record StatementCalls(
 
     @Override
     public void sendNotification(String channel, String payload) {
-        requireGateway();
         transactions().channels().send(channel, payload);
     }
 

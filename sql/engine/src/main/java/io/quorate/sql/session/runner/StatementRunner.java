@@ -108,6 +108,11 @@ public final class StatementRunner {
         statement.noteIf(inParts, Fact.FETCHED_IN_PARTS);
         starter.refreshSchema();
         transactions.clock().beginStatement();
+        return forwardOrRun(statement, forwarding);
+    }
+
+    /// The rest of [#run]. A statement begins again here after [Restart#NEEDS_LEADER].
+    public StatementResult forwardOrRun(RowStatement statement, Forwarding forwarding) {
         ForwardedResult forwarded = forwarding.run(visibleSchema.schema(), statement);
         if (forwarded != null) {
             statement.ranBy(forwarded.plan());

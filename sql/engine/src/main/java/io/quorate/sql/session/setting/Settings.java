@@ -48,7 +48,6 @@ public final class Settings {
                     "application_name",
                     "idle_in_transaction_session_timeout",
                     "idle_session_timeout",
-                    "lock_timeout",
                     "statement_timeout",
                     "transaction_timeout",
                     REPLICATION_ROLE,

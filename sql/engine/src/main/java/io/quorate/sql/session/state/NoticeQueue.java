@@ -17,6 +17,11 @@ public final class NoticeQueue {
     /// A notice with its encoded message, besides its texts.
     private static final int NOTICE_BYTES = 256;
 
+    /// So many notices end a [tentative hold][#holdTentatively].
+    private static final int TENTATIVE_MAX = 64;
+
+    private static final int RELAYED_MAX = 1 << 16;
+
     private final Reservation memory;
     private final long heldBytesMax;
     private List<Notice> notices = new ArrayList<>();
@@ -28,12 +33,21 @@ public final class NoticeQueue {
     /// The number of notices that have been sent or taken from the queue.
     private long takenCount;
 
+    /// Null outside a tentative hold.
+    private @Nullable Runnable onTentativeOverflow;
+
+    /// The hashes of the notices that other nodes have sent for the running statement.
+    private List<Integer> relayed = new ArrayList<>(0);
+
+    /// How many of those its current run has raised.
+    private int repeated;
+
     public NoticeQueue(MemoryAccount account) {
         memory = account.open("a notice");
         heldBytesMax = account.bytesMax() / 2;
     }
 
-    public void sendTo(Consumer<Notice> newClient) {
+    public void sendTo(@Nullable Consumer<Notice> newClient) {
         client = newClient;
     }
 
@@ -43,10 +57,64 @@ public final class NoticeQueue {
         try {
             return work.get();
         } finally {
-            if (--holds == 0 && client != null) {
-                take().forEach(client);
+            endHold();
+        }
+    }
+
+    private void endHold() {
+        if (--holds == 0 && client != null) {
+            take().forEach(client);
+        }
+    }
+
+    /// Queues a few notices, until [#endTentativeHold].
+    ///
+    /// @param onOverflow runs before any of them is sent early, and must end the hold
+    public void holdTentatively(Runnable onOverflow) {
+        holds++;
+        onTentativeOverflow = onOverflow;
+    }
+
+    public void endTentativeHold() {
+        onTentativeOverflow = null;
+        endHold();
+    }
+
+    public int queued() {
+        return notices.size();
+    }
+
+    /// Adds a notice of a run on another node, which may yet be discarded.
+    public void relay(Notice notice) {
+        if (!isRepetition(notice)) {
+            enqueue(notice);
+            if (relayed.size() < RELAYED_MAX) {
+                relayed.add(notice.hashCode());
+                repeated++;
             }
         }
+    }
+
+    /// The statement runs again. Its notices are dropped as long as they equal those that were relayed.
+    public void expectRepetition() {
+        repeated = 0;
+    }
+
+    /// At the end of the client's statement.
+    public void forgetRelayed() {
+        if (!relayed.isEmpty()) {
+            relayed = new ArrayList<>(0);
+            repeated = 0;
+        }
+    }
+
+    private boolean isRepetition(Notice notice) {
+        if (repeated < relayed.size() && relayed.get(repeated) == notice.hashCode()) {
+            repeated++;
+            return true;
+        }
+        relayed.subList(repeated, relayed.size()).clear();
+        return false;
     }
 
     /// A statement that runs again raises its notices again.
@@ -58,6 +126,15 @@ public final class NoticeQueue {
     }
 
     public void add(Notice notice) {
+        if (!isRepetition(notice)) {
+            enqueue(notice);
+        }
+    }
+
+    private void enqueue(Notice notice) {
+        if (onTentativeOverflow != null && notices.size() >= TENTATIVE_MAX) {
+            onTentativeOverflow.run();
+        }
         long bytes = memory.bytes() + bytesOf(notice);
         if (client == null) {
             memory.resize(bytes);
@@ -65,6 +142,9 @@ public final class NoticeQueue {
         } else if (holds > 0 && bytes <= heldBytesMax && memory.tryResize(bytes)) {
             notices.add(notice);
         } else {
+            if (onTentativeOverflow != null) {
+                onTentativeOverflow.run();
+            }
             take().forEach(client);
             client.accept(notice);
         }
@@ -87,7 +167,7 @@ public final class NoticeQueue {
         }
     }
 
-    private static long bytesOf(Notice notice) {
+    public static long bytesOf(Notice notice) {
         String detail = notice.detail();
         String hint = notice.hint();
         return NOTICE_BYTES

@@ -60,6 +60,19 @@ public final class ReadLocks {
                 : TableLockMode.ACCESS_SHARE;
     }
 
+    /// Takes the locks of a forwarded statement. False at the first contended table, which is left to the gateway's own run, so that
+    /// the lock's host is asked only once.
+    public boolean tryLockUncontended(List<Lock> wanted) {
+        for (Lock lock : wanted) {
+            TableLockMode mode = modeOf(lock);
+            if ((!locks.holds(lock.tag(), mode) && locks.isContended(lock.tag(), mode))
+                    || !locks.tryLock(lock.tag(), mode, SessionLocks.Scope.TRANSACTION)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// The lock of a plan that a held lock stands for.
     public static Lock asPlanned(long relation, TableLockMode held) {
         return new Lock(relation, held == TableLockMode.ACCESS_SHARE ? TableLockMode.READ : held);

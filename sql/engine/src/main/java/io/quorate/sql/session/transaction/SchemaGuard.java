@@ -1,5 +1,6 @@
 package io.quorate.sql.session.transaction;
 
+import java.util.Objects;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
@@ -219,7 +220,20 @@ public final class SchemaGuard {
         return schemas.leases().isLeased(bound.catalog());
     }
 
-    /// Whether the session may have waited for a lock. If so, this reads the catalog: the holder may have committed a change
+    /// Whether the node's newest schema is leased, and defines a relation as `bound` does.
+public boolean isUnchanged(Schema bound, long relation) {
+Catalog now = schemas.catalog();
+if (!schemas.leases().isLeased(now)) {
+return false;
+}
+Schema newest = temporary.over(now);
+TableDescriptor table = bound.table(relation);
+return table != null
+? SnapshotSchema.isIn(now, table) && !isAnyBlocked(List.of(table), now)
+: Objects.equals(bound.relation(relation), newest.relation(relation)) && Objects.equals(bound.sequence(relation), newest.sequence(relation));
+}
+
+/// Whether the session may have waited for a lock. If so, this reads the catalog: the holder may have committed a change
     /// without announcing it.
     ///
     /// @param waits an earlier value of [SessionLocks#waits]

@@ -2,6 +2,7 @@ package io.quorate.sql.session.transaction;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.error.Restart;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.catalog.Catalog;
@@ -49,6 +50,8 @@ public final class TransactionStarter {
 
     /// Begins the transactions of a delegate; null in a client's session.
     private @Nullable Function<TransactionOptions, InternalTransaction> delegated;
+
+    private Runnable onSessionUse = () -> {};
 
     TransactionStarter(
             ActiveTransaction active,
@@ -180,7 +183,7 @@ public final class TransactionStarter {
         return active.isolation() == Isolation.READ_COMMITTED
                 && settings.forStatements().readConsistency() == ReadConsistency.LEADER
                 && block.level() != Level.READING_ROUTINE
-                && !isDelegate();
+                && (!isDelegate() || block.isInRoutine());
     }
 
     /// Begins the transaction at a snapshot whose schema is `catalog`.
@@ -308,6 +311,19 @@ public final class TransactionStarter {
     /// Makes this the state of a delegate, whose next transaction comes from `source`.
     public void delegateTo(Function<TransactionOptions, InternalTransaction> source) {
         delegated = source;
+    }
+
+    /// Precedes what only the client's own session knows or may do. A delegate sends its statement back, and a gateway keeps it.
+    public void requireGateway() {
+        if (isDelegate()) {
+            throw Restart.NEEDS_GATEWAY.error();
+        }
+        onSessionUse.run();
+    }
+
+    /// Tells a listener of each [#requireGateway] in a client's session.
+    public void onSessionUse(Runnable listener) {
+        onSessionUse = listener;
     }
 
     public boolean isDelegate() {

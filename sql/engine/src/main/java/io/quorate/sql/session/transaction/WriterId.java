@@ -114,6 +114,17 @@ public final class WriterId {
         }
     }
 
+    /// As [#beforeReading], for a plan that will run in a leaf.
+    ///
+    /// @param writes whether the leaf may have written rows by then
+    public void beforeForwarding(
+            InternalTransaction transaction, CompiledPlan plan, boolean writes) {
+        beforeReading(transaction, plan);
+        if (writes && !plan.tablesWithVersions().isEmpty()) {
+            get(transaction);
+        }
+    }
+
     /// Before a statement that may write or lock rows. The result is for [#endStatement].
     public boolean beginWrite() {
         return root == null && id.beginWrite();

@@ -6,10 +6,13 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.ProcedureCall;
 import io.quorate.sql.bind.scope.DeclaredParameters;
+import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.function.Signature;
+import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.plpgsql.PlFunction;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.runner.RowStatement;
@@ -25,7 +28,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// CALL. Its arguments are the row of a query. The procedure runs once that query has ended, so it may commit.
+/// DO and CALL. The arguments of a CALL are the row of a query. The procedure runs once that query has ended, so it may commit.
 final class CallStatements {
     private final SessionScope session;
     private final SessionFunctions functions;
@@ -58,7 +61,39 @@ final class CallStatements {
                 .toList();
     }
 
-    UtilityResult run(
+    /// Returns the row of the output parameters, if there are any.
+    List<@Nullable Object[]> run(
+            StatementHandle handle, @Nullable Object[] values, StatementContext context) {
+        if (handle.statement() instanceof UtilityStatement.Call call) {
+            return call(call, handle, values, context);
+        }
+        runBlock((UtilityStatement.Do) handle.statement(), context);
+        return List.of();
+    }
+
+    static UtilityResult resultOf(StatementHandle handle, List<@Nullable Object[]> rows) {
+        String tag = handle.statement() instanceof UtilityStatement.Call ? "CALL" : "DO";
+        return handle.returnsRows()
+                ? new UtilityResult.Rows(rows, tag)
+                : new UtilityResult.Done(tag);
+    }
+
+    private void runBlock(UtilityStatement.Do block, StatementContext context) {
+        String language = block.language() == null ? "plpgsql" : block.language().text();
+        if (List.of("sql", "c", "internal").contains(language)) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "language \"" + language + "\" does not support inline code execution");
+        }
+        if (!language.equals("plpgsql")) {
+            throw DdlErrors.unsupported("language \"" + language + "\"", block.position());
+        }
+        try (BodyRunner body = functions.bodies().get().enterProcedure(context, true)) {
+            PlFunction.runBlock(block.code(), body);
+        }
+    }
+
+    private List<@Nullable Object[]> call(
             UtilityStatement.Call call,
             StatementHandle handle,
             @Nullable Object[] values,
@@ -115,16 +150,14 @@ final class CallStatements {
                                                 Arrays.copyOfRange(
                                                         row, ProcedureCall.ARGUMENTS, row.length)));
         if (!handle.returnsRows()) {
-            return new UtilityResult.Done("CALL");
+            return List.of();
         }
         if (!(result instanceof List<?> outputs)) {
             throw new QuorateException(
                     ErrorCode.NULL_VALUE_NOT_ALLOWED,
                     "procedure returned no row for its output parameters");
         }
-        return new UtilityResult.Rows(
-                Collections.singletonList(
-                        outputs.stream().map(each -> ((TypedDatum) each).value()).toArray()),
-                "CALL");
+        return Collections.singletonList(
+                outputs.stream().map(each -> ((TypedDatum) each).value()).toArray());
     }
 }

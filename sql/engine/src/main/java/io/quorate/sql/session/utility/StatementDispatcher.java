@@ -18,7 +18,6 @@ import io.quorate.sql.ddl.restore.Flashback;
 import io.quorate.sql.ddl.restore.History;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.subscription.SubscriptionChanges;
-import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -31,10 +30,10 @@ import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
-import io.quorate.sql.plpgsql.PlFunction;
 import io.quorate.sql.session.audit.DdlAudit;
 import io.quorate.sql.session.body.ClientStatements;
 import io.quorate.sql.session.copy.CopyStatements;
+import io.quorate.sql.session.forward.Invocation;
 import io.quorate.sql.session.portal.Cursors;
 import io.quorate.sql.session.portal.EmptyPortal;
 import io.quorate.sql.session.portal.RowPortals;
@@ -45,7 +44,7 @@ import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.prepared.StatementKinds;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.routine.SessionRoutines;
-import io.quorate.sql.session.runner.Bodies;
+import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.SessionFunctions;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.runner.StatementContext;
@@ -61,7 +60,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Prepares any statement and makes its portal. One without a plan is a utility statement, and goes to the class of its
@@ -85,7 +83,6 @@ public final class StatementDispatcher implements ClientStatements {
     private final Explanations explanations;
     private final NodeStatements nodes;
     private final CopyStatements copies;
-    private final Supplier<Bodies> bodies;
     private final CallStatements calls;
     private final DdlAudit audit;
 
@@ -104,7 +101,6 @@ public final class StatementDispatcher implements ClientStatements {
         session = functions.session();
         transactions = session.transactions();
         sequences = functions.sequences();
-        bodies = functions.bodies();
         routines = functions.routines();
         planner = portals.planner();
         runner = portals.runner();
@@ -171,8 +167,8 @@ public final class StatementDispatcher implements ClientStatements {
     }
 
     @Override
-    public RowPortals portals() {
-        return portals;
+    public Portal portal(StatementHandle description, RowStatement statement) {
+        return portals.open(description, statement);
     }
 
     @Override
@@ -354,28 +350,17 @@ public final class StatementDispatcher implements ClientStatements {
             case UtilityStatement.DrainNode drain -> done(nodes.drain(drain));
             case UtilityStatement.UpgradeCluster _ -> done(nodes.upgradeCluster(session));
             case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");
-            case UtilityStatement.Do code -> done(runBlock(code, context));
-            case UtilityStatement.Call call -> calls.run(call, handle, values, context);
+            case UtilityStatement.Do _, UtilityStatement.Call _ ->
+                    CallStatements.resultOf(
+                            handle,
+                            portals.forwarder()
+                                    .runRoutine(
+                                            new Invocation(handle, values, 0),
+                                            () -> calls.run(handle, values, context)));
             case Statement.Unsupported other ->
                     throw DdlErrors.unsupported(other.command(), other.position());
             case Query _, DataStatement _ -> throw Check.unreachable("it has a plan");
         };
-    }
-
-    private String runBlock(UtilityStatement.Do block, StatementContext context) {
-        String language = block.language() == null ? "plpgsql" : block.language().text();
-        if (List.of("sql", "c", "internal").contains(language)) {
-            throw new QuorateException(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "language \"" + language + "\" does not support inline code execution");
-        }
-        if (!language.equals("plpgsql")) {
-            throw DdlErrors.unsupported("language \"" + language + "\"", block.position());
-        }
-        try (BodyRunner body = bodies.get().enterProcedure(context, true)) {
-            PlFunction.runBlock(block.code(), body);
-        }
-        return "DO";
     }
 
     private String changeSchema(Statement statement, SchemaChange ddl) {

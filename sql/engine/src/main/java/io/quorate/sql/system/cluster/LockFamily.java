@@ -82,7 +82,9 @@ public final class LockFamily {
             describe(lock.tag(), row);
         }
         for (LockListing.Running running : listing.transactions()) {
-            if (!running.start().equals(Timestamp.ZERO)) {
+            // A leaf and its root are listed alike.
+            if (!running.start().equals(Timestamp.ZERO)
+                    && shown.add(List.of(running.session(), running.start()))) {
                 describe(
                         listing.idOf(running.start()),
                         row(rows, running.session(), TableLockMode.EXCLUSIVE, true));

@@ -60,8 +60,6 @@ class ForwardedCallsTest {
                     RETURN (SELECT setting FROM pg_settings WHERE name = 'lock_timeout') | 0
                     CREATE TABLE made (); DROP TABLE made; RETURN 'made' | made
                     LOCK tally; RETURN 'locked' | locked
-                    DECLARE r record; BEGIN FOR r IN SELECT 'row' a LOOP RETURN r.a; END LOOP; END | row
-                    BEGIN UPDATE tally SET n = n / 0; EXCEPTION WHEN division_by_zero THEN RETURN 'met'; END | met
                     BEGIN RETURN pg_backend_pid() > 0; EXCEPTION WHEN OTHERS THEN RETURN 'hidden'; END | true
                     """)
     void whatNeedsTheSessionHappensOnceOnTheGateway(String branch, String expected) {
@@ -286,7 +284,7 @@ class ForwardedCallsTest {
         shop.runElsewhere("CREATE SEQUENCE ticket");
         String function =
                 define(
-                        "PERFORM nextval('ticket'); IF branch = 2 THEN RAISE NOTICE 'told'; END IF; RETURN currval('ticket')",
+                        "PERFORM nextval('ticket'); IF branch = 2 THEN PERFORM session_user; END IF; RETURN currval('ticket')",
                         "");
         for (boolean isInBlock : new boolean[] {false, true}) {
             shop.ask(isInBlock ? "BEGIN" : "ROLLBACK");

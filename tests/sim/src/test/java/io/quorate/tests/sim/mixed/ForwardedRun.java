@@ -19,6 +19,13 @@ final class ForwardedRun {
     private static final Migrations ACCOUNT = new Migrations("account", "branch", "balance");
     private static final int ACCOUNTS = 24;
 
+    /// Has enough statements to move to the leader at its first call.
+    private static final String BOOK =
+            "CREATE PROCEDURE book(t int, a int, b int, OUT n int) LANGUAGE plpgsql AS 'BEGIN FOR i IN -4..4 LOOP"
+                    + " UPDATE account SET balance = balance + i WHERE id = a;END LOOP;"
+                    + "UPDATE account SET balance = balance + CASE id WHEN a THEN -1 ELSE 1 END WHERE id IN (a, b);"
+                    + "INSERT INTO journal (transfer, payer, payee) VALUES (t, a, b) RETURNING number INTO n;END'";
+
     /// The journal's number of each transfer.
     private final Map<Long, String> confirmed = new TreeMap<>();
 
@@ -35,6 +42,7 @@ final class ForwardedRun {
                                 + "; INSERT INTO account SELECT n, n, 0 FROM generate_series(1, %d) n"
                                         .formatted(ACCOUNTS)
                                 + "; CREATE TABLE journal (number serial PRIMARY KEY, transfer int, payer int, payee int); COMMIT"));
+        clients.alone(sql -> sql.run(BOOK));
         clients.maybeSetReference("account");
         ForwardedRun run = new ForwardedRun();
         clients.startFaults(LENGTH);
@@ -94,6 +102,10 @@ final class ForwardedRun {
         String entry =
                 "INSERT INTO journal (transfer, payer, payee) VALUES (%d, %d, %d) RETURNING number"
                         .formatted(transfer, payer, payee);
+        if (sql.random.chance(0.2)) {
+            return bookInSteps(
+                    sql, "CALL book(%d, %d, %d, NULL)".formatted(transfer, payer, payee));
+        }
         if (sql.random.chance(0.5)) {
             return sql.run(
                             "WITH moved AS (UPDATE account SET balance = balance + CASE id WHEN %d THEN -1 ELSE 1 END WHERE id IN (%d, %d)) %s"
@@ -122,6 +134,16 @@ final class ForwardedRun {
         // An optimistic transaction may see another sum, but cannot commit then.
         assertThat(results.getLast()).as("%s", sql).containsExactly("0");
         return results.get(3).getFirst();
+    }
+
+    private static String bookInSteps(Connection sql, String call) {
+        if (sql.random.chance(0.5)) {
+            return sql.run(call).getFirst();
+        }
+        sql.run("BEGIN");
+        String number = sql.run(call).getFirst();
+        sql.run("COMMIT");
+        return number;
     }
 
     private void check(Connection sql) {

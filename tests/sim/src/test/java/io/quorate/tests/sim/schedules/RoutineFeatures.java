@@ -34,10 +34,24 @@ final class RoutineFeatures {
                                 + body.formatted("RETURN k")));
         g.define(g.expand("CREATE FUNCTION head() RETURNS int LANGUAGE sql AS '{candidates}'"));
         String anonymous = "DO " + body.formatted("INSERT INTO log VALUES (k)");
+        // These move to the leader: the first after some reads, and the second at once, for its
+        // notice.
+        g.rule(
+                "moving",
+                "FOR i IN 1..9 LOOP PERFORM FROM {Table} WHERE id = i;END LOOP",
+                "RAISE NOTICE $q$moves$q$");
+        g.rule(
+                "handled",
+                "NULL",
+                "BEGIN {take};RAISE $q$undo$q$;EXCEPTION WHEN raise_exception THEN NULL;END");
+        String moved =
+                "DO 'DECLARE k int;c refcursor;BEGIN {moving};{pick};{handled};{take};INSERT INTO log VALUES (k);END'";
         g.rule(
                 "scan",
                 anonymous,
                 anonymous,
+                moved,
+                moved,
                 "SELECT claim()",
                 "SELECT head()",
                 "INSERT INTO log VALUES (claim())",

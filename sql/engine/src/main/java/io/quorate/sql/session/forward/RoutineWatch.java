@@ -1,0 +1,136 @@
+package io.quorate.sql.session.forward;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.Restart;
+import io.quorate.sql.catalog.statistics.UsageTally;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.session.forward.KeyLeaders.Home;
+import io.quorate.sql.session.runner.SessionSequences;
+import io.quorate.sql.session.state.NoticeQueue;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.UndoLog;
+import io.quorate.txn.internal.InternalTransaction;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Watches the first statements of the routines that a client's statement runs on its gateway. If another node leads their keys, it
+/// throws [Restart#NEEDS_LEADER], and can undo them. Until then it holds their notices back.
+final class RoutineWatch {
+    /// So many statements on tables show that a routine is worth moving.
+    private static final int STATEMENTS_MIN = 8;
+
+    // A move repeats the reads so far, and sends the transaction's writes along. For each of these
+    // amounts it takes one statement to justify that.
+    private static final int KEYS_PER_STATEMENT = 1_024;
+    private static final int BYTES_PER_STATEMENT = 32 << 10;
+
+    /// A notice forces the decision. The statement then moves unless that costs more than so many statements.
+    private static final int FORCED_COST_MAX = 32;
+
+    private final ForwardingNode node;
+    private final SessionScope session;
+    private final SessionTransaction transactions;
+    private final NoticeQueue notices;
+    private final boolean movesAtOnce;
+
+    // The state before the client's statement.
+    private final boolean hadTransaction;
+    private final long keysReadBefore;
+    private final int noticesBefore;
+    private final int locksBefore;
+    private final List<UsageTally.Count> usageBefore;
+    private final UndoLog.Mark mark;
+    private final Runnable restoreSequences;
+
+    private int statements;
+    private boolean isWatching = true;
+    private @Nullable Home target;
+
+    /// @param movesAtOnce whether an earlier run has shown that it does not need the session
+    RoutineWatch(
+            ForwardingNode node,
+            SessionScope session,
+            SessionSequences sequences,
+            NoticeQueue notices,
+            boolean movesAtOnce) {
+        this.node = node;
+        this.session = session;
+        this.notices = notices;
+        this.movesAtOnce = movesAtOnce;
+        transactions = session.transactions();
+        InternalTransaction open = transactions.active().current();
+        hadTransaction = open != null;
+        keysReadBefore = open == null ? 0 : open.keysRead();
+        noticesBefore = notices.queued();
+        locksBefore = transactions.locks().mark();
+        usageBefore = session.usage().tally().take();
+        session.usage().tally().addAll(usageBefore);
+        mark = transactions.undo().mark(UndoLog.Scope.ROW_RETRY);
+        restoreSequences = sequences.restartPoint();
+        notices.holdTentatively(this::stop);
+        session.nestedTables().setListener(this::beforeStatement);
+    }
+
+    private void beforeStatement(CompiledPlan plan) {
+        if (plan.forwardability().keys().isEmpty()) {
+            return;
+        }
+        statements++;
+        InternalTransaction open = transactions.active().current();
+        long bytes = open == null ? 0 : node.leaves().completeSeedBytes(open);
+        long keys = open == null ? 0 : open.keysRead() - keysReadBefore;
+        long cost = keys / KEYS_PER_STATEMENT + bytes / BYTES_PER_STATEMENT;
+        boolean hasNotice = notices.queued() > noticesBefore;
+        if ((hasNotice && cost > FORCED_COST_MAX)
+                || (hadTransaction && bytes > RoutineWire.LEAF_BYTES_MAX / 2)) {
+            stop();
+        } else if (hasNotice || statements > Math.max(cost, movesAtOnce ? 0 : STATEMENTS_MIN)) {
+            decide();
+        }
+    }
+
+    private void decide() {
+        Home home =
+                node.leaders().of(session.nestedTables().runs(), session.callsBeforeStatement());
+        if (home != null
+                && !home.node().equals(node.env().node())
+                && !node.runsOtherRelease(home.node())) {
+            target = home;
+            throw Restart.NEEDS_LEADER.error();
+        }
+        // The first statements may still find an unknown leader.
+        if (home != null || statements > STATEMENTS_MIN) {
+            stop();
+        }
+    }
+
+    boolean isWatching() {
+        return isWatching;
+    }
+
+    /// The statement stays here.
+    void stop() {
+        if (isWatching) {
+            isWatching = false;
+            session.nestedTables().setListener(null);
+            notices.endTentativeHold();
+        }
+    }
+
+    /// Undoes the statement after [Restart#NEEDS_LEADER], and returns where it should run. It keeps its locks unless it began the transaction.
+    Home undo() {
+        Check.that(isWatching, "a statement moves before it has used the session");
+        if (!hadTransaction) {
+            transactions.completion().abandonAlone();
+            transactions.locks().rollbackTo(locksBefore);
+        }
+        mark.restore();
+        restoreSequences.run();
+        session.usage().tally().take();
+        session.usage().tally().addAll(usageBefore);
+        notices.expectRepetition();
+        stop();
+        return Check.present(target, "it has decided to move");
+    }
+}
