@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// @param mutations of these keys
 record WriteSet(List<ByteSlice> keys, List<Mutation> mutations) {
     /// So many mutations are made once; of more, each is made whenever it is needed, and not kept.
-    private static final int FEW = 1_000;
+    private static final int FEW = 16_384;
 
-    private static final long FEW_BYTES = 1 << 20;
+    private static final long FEW_BYTES = 4 << 20;
 
     static WriteSet of(MutationBuffer buffer, TransactionLocks locks) {
         List<Write> writes = buffer.all();

@@ -18,7 +18,7 @@ final class KeyOrder {
 
     private int size;
 
-    /// The result of the last search, until a key is added or removed. Locking and writing a key asks for it many times.
+    /// The last key that was searched or added, until one is removed. Locking and writing a key asks for it many times.
     private @Nullable Place lastPlace;
 
     private static final class Leaf {
@@ -63,14 +63,14 @@ final class KeyOrder {
     }
 
     private void insert(Place place, int write) {
-        lastPlace = null;
         size++;
         if (leaves.isEmpty()) {
             leaves.add(new Leaf(new int[FIRST_LEAF_SIZE], 0));
         }
-        Leaf leaf = leaves.get(place.leaf());
-        int slot = place.slot();
-        if (leaf.size == LEAF_SIZE_MAX) {
+        int number = place.leaf();
+Leaf leaf = leaves.get(number);
+int slot = place.slot();
+if (leaf.size == LEAF_SIZE_MAX) {
             // Rows often come in the order of their keys: then leaves stay full.
             int kept = slot == leaf.size ? leaf.size : leaf.size / 2;
             Leaf next =
@@ -81,6 +81,7 @@ final class KeyOrder {
             leaf.size = kept;
             if (slot > kept || next.size == 0) {
                 leaf = next;
+number++;
                 slot -= kept;
             }
         } else if (leaf.size == leaf.writes.length) {
@@ -89,6 +90,7 @@ final class KeyOrder {
         System.arraycopy(leaf.writes, slot, leaf.writes, slot + 1, leaf.size - slot);
         leaf.writes[slot] = write;
         leaf.size++;
+lastPlace = new Place(place.key(), number, slot, true);
     }
 
     /// Undoes the newest write of a key.

@@ -110,7 +110,7 @@ final class Results {
         if (header.returnsSet()) {
             return null;
         }
-        if (header.hasOutputs()) {
+        if (activation.function().outputs().length > 0) {
             return outputs();
         }
         if (header.returnsVoid()) {
