@@ -68,9 +68,9 @@ final class KeyOrder {
             leaves.add(new Leaf(new int[FIRST_LEAF_SIZE], 0));
         }
         int number = place.leaf();
-Leaf leaf = leaves.get(number);
-int slot = place.slot();
-if (leaf.size == LEAF_SIZE_MAX) {
+        Leaf leaf = leaves.get(number);
+        int slot = place.slot();
+        if (leaf.size == LEAF_SIZE_MAX) {
             // Rows often come in the order of their keys: then leaves stay full.
             int kept = slot == leaf.size ? leaf.size : leaf.size / 2;
             Leaf next =
@@ -81,7 +81,7 @@ if (leaf.size == LEAF_SIZE_MAX) {
             leaf.size = kept;
             if (slot > kept || next.size == 0) {
                 leaf = next;
-number++;
+                number++;
                 slot -= kept;
             }
         } else if (leaf.size == leaf.writes.length) {
@@ -90,7 +90,7 @@ number++;
         System.arraycopy(leaf.writes, slot, leaf.writes, slot + 1, leaf.size - slot);
         leaf.writes[slot] = write;
         leaf.size++;
-lastPlace = new Place(place.key(), number, slot, true);
+        lastPlace = new Place(place.key(), number, slot, true);
     }
 
     /// Undoes the newest write of a key.

@@ -1,6 +1,5 @@
 package io.quorate.sql.lock;
 
-import io.quorate.sql.lock.node.LockClient;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -11,6 +10,7 @@ import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.lock.node.LocalClaim;
 import io.quorate.sql.lock.node.LocalClaim.Outcome;
+import io.quorate.sql.lock.node.LockClient;
 import io.quorate.sql.lock.node.LockLease;
 import io.quorate.sql.lock.xid.TransactionId;
 import io.quorate.tso.api.Timestamp;
@@ -166,12 +166,12 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     }
 
     /// Begins to watch all relations. The result tells whether any session may since have held a lock on one that conflicts with a weak
-/// mode. Asks no other node.
-public LongPredicate watchContention() {
-LockClient client = cluster.client(LockSpace.TABLES);
-long grants = client.grants();
-return relation -> client.wasContendedSince(relation, grants);
-}
+    /// mode. Asks no other node.
+    public LongPredicate watchContention() {
+        LockClient client = cluster.client(LockSpace.TABLES);
+        long grants = client.grants();
+        return relation -> client.wasContendedSince(relation, grants);
+    }
 
     // Locking.
 

@@ -1,6 +1,5 @@
 package io.quorate.sql.session;
 
-import io.quorate.txn.api.Isolation;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -54,6 +53,7 @@ import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.InternalTransaction;
@@ -300,9 +300,7 @@ final class DelegateRun {
 
     /// Puts the error of a routine run into the reply. False if the gateway has to find out by a run of its own.
     private boolean reportToClient(QuorateException error) {
-        if (routine == null
-                || (leaf == null && whole == null)
-                || lacksSchemaOfRoot()) {
+        if (routine == null || (leaf == null && whole == null) || lacksSchemaOfRoot()) {
             return false;
         }
         QuorateException visible = parts.runner().visible(error);
@@ -526,16 +524,19 @@ final class DelegateRun {
     }
 
     private void requireSchemaOfRoot() {
-if (lacksSchemaOfRoot()) {
-throw Restart.NEEDS_GATEWAY.mark(SchemaPin.schemaChanged());
-}
-}
+        if (lacksSchemaOfRoot()) {
+            throw Restart.NEEDS_GATEWAY.mark(SchemaPin.schemaChanged());
+        }
+    }
 
-/// A routine run follows schema changes as any session does, unless its root keeps a snapshot. A root checks the relations afterwards.
-private boolean lacksSchemaOfRoot() {
-boolean followsChanges = routine != null && (request.scope() instanceof Whole || transactions.active().isolation() == Isolation.READ_COMMITTED);
-return !followsChanges && parts.session().schema().version() != request.schemaVersion();
-}
+    /// A routine run follows schema changes as any session does, unless its root keeps a snapshot. A root checks the relations afterwards.
+    private boolean lacksSchemaOfRoot() {
+        boolean followsChanges =
+                routine != null
+                        && (request.scope() instanceof Whole
+                                || transactions.active().isolation() == Isolation.READ_COMMITTED);
+        return !followsChanges && parts.session().schema().version() != request.schemaVersion();
+    }
 
     private boolean isLeafTooLarge() {
         return leaf != null

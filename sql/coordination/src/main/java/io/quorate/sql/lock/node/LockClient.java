@@ -201,11 +201,11 @@ public final class LockClient {
     }
 
     /// Whether any session may have held a strong lock on the relation since [#grants] had that value.
-public boolean wasContendedSince(long relation, long earlierGrants) {
-return claims.wasMarkedSince(relation, earlierGrants);
-}
+    public boolean wasContendedSince(long relation, long earlierGrants) {
+        return claims.wasMarkedSince(relation, earlierGrants);
+    }
 
-/// Whether a weak lock would have to be asked of the host.
+    /// Whether a weak lock would have to be asked of the host.
     public boolean isContended(LockTag tag, TableLockMode mode) {
         return claims.isContended(tag, mode);
     }

@@ -1,6 +1,5 @@
 package io.quorate.sql.lock.node;
 
-import java.util.Arrays;
 import io.quorate.common.env.Clock;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -19,6 +18,7 @@ import io.quorate.sql.lock.rpc.LockSync.Marks;
 import io.quorate.sql.lock.rpc.LockSync.Reply;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -42,7 +42,7 @@ final class NodeClaims {
 
     private static final int STRIPES = 16;
 
-private static final int MARK_BUCKETS = 1_024;
+    private static final int MARK_BUCKETS = 1_024;
 
     private final LockSpace space;
     private final Clock clock;
@@ -82,9 +82,9 @@ private static final int MARK_BUCKETS = 1_024;
     private final AtomicLong grants = new AtomicLong();
 
     /// By relation, the last value of `grants` at which it had a mark. Relations share buckets.
-private final long[] lastMarked = new long[MARK_BUCKETS];
+    private final long[] lastMarked = new long[MARK_BUCKETS];
 
-/// A report in flight.
+    /// A report in flight.
     record Report(LockSync sync, long changes, long sentNanos) {}
 
     /// The claims that one stripe has granted, and its own series of ids.
@@ -252,15 +252,18 @@ private final long[] lastMarked = new long[MARK_BUCKETS];
     }
 
     /// Whether the relation may have had a mark at any time since [#grants] had that value.
-boolean wasMarkedSince(long relation, long earlierGrants) {
-return peek(() -> !hasMarks || lastMarked[bucketOf(relation)] > earlierGrants || marks.getOrDefault(LockTag.relation(relation), 0) != 0);
-}
+    boolean wasMarkedSince(long relation, long earlierGrants) {
+        return peek(() ->
+                !hasMarks
+                        || lastMarked[bucketOf(relation)] > earlierGrants
+                        || marks.getOrDefault(LockTag.relation(relation), 0) != 0);
+    }
 
-private static int bucketOf(long relation) {
-return Math.floorMod(relation, MARK_BUCKETS);
-}
+    private static int bucketOf(long relation) {
+        return Math.floorMod(relation, MARK_BUCKETS);
+    }
 
-@Nullable LockLease lease() {
+    @Nullable LockLease lease() {
         return peek(() -> Optional.ofNullable(lease)).orElse(null);
     }
 
@@ -404,14 +407,14 @@ return Math.floorMod(relation, MARK_BUCKETS);
     }
 
     private void adopt(Marks newMarks) {
-if (!hasMarks) {
-Arrays.fill(lastMarked, grants.get());
-}
-marks.forEach((tag, modes) -> {
-if (modes != 0 && tag instanceof LockTag.Relation(long relation)) {
-lastMarked[bucketOf(relation)] = grants.get();
-}
-});
+        if (!hasMarks) {
+            Arrays.fill(lastMarked, grants.get());
+        }
+        marks.forEach((tag, modes) -> {
+            if (modes != 0 && tag instanceof LockTag.Relation(long relation)) {
+                lastMarked[bucketOf(relation)] = grants.get();
+            }
+        });
         if (newMarks.isComplete()) {
             marks.keySet().retainAll(newMarks.modes().keySet());
             hasMarks = true;

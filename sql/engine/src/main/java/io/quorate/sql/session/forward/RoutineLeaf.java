@@ -40,7 +40,6 @@ final class RoutineLeaf {
     private final Schema schema;
     private final InternalTransaction root;
 
-    
     private final int locksBefore;
     private final LongPredicate wasContended;
 
@@ -156,8 +155,15 @@ final class RoutineLeaf {
         // Unlike ACCESS SHARE, the locks of a transaction that has only read keep no change out.
         boolean beginsWriting =
                 used.writes() && !statement.withOwn(statement.call().nested()).writes();
-        List<Lock> late = held.stream().filter(lock -> beginsWriting || !locks.holds(lock.tag(), guard.readLocks().modeOf(lock))).toList();
-return tryLock(used.writes(), held) && late.stream().noneMatch(lock -> wasContended.test(lock.table())) && held.stream().allMatch(lock -> guard.isUnchanged(schema, lock.table()))
+        List<Lock> late =
+                held.stream()
+                        .filter(lock ->
+                                beginsWriting
+                                        || !locks.holds(lock.tag(), guard.readLocks().modeOf(lock)))
+                        .toList();
+        return tryLock(used.writes(), held)
+                && late.stream().noneMatch(lock -> wasContended.test(lock.table()))
+                && held.stream().allMatch(lock -> guard.isUnchanged(schema, lock.table()))
                 && guard.admitForwarded(schema, used.scannedIn(schema), used.changedIn(schema));
     }
 

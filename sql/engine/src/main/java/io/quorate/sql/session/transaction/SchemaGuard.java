@@ -1,11 +1,11 @@
 package io.quorate.sql.session.transaction;
 
-import java.util.Objects;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -221,19 +221,24 @@ public final class SchemaGuard {
     }
 
     /// Whether the node's newest schema is leased, and defines a relation as `bound` does.
-public boolean isUnchanged(Schema bound, long relation) {
-Catalog now = schemas.catalog();
-if (!schemas.leases().isLeased(now)) {
-return false;
-}
-Schema newest = temporary.over(now);
-TableDescriptor table = bound.table(relation);
-return table != null
-? SnapshotSchema.isIn(now, table) && !isAnyBlocked(List.of(table), now)
-: Objects.equals(bound.relation(relation), newest.relation(relation)) && Objects.equals(bound.sequence(relation), newest.sequence(relation));
-}
+    public boolean isUnchanged(Schema bound, long relation) {
+        Catalog now = schemas.catalog();
+        if (!schemas.leases().isLeased(now)) {
+            return false;
+        }
+        Schema newest = temporary.over(now);
+        TableDescriptor table = bound.table(relation);
+        if (table != null) {
+            return SnapshotSchema.isIn(now, table) && !isAnyBlocked(List.of(table), now);
+        }
+        SequenceDescriptor sequence = bound.sequence(relation);
+        Relation view = bound.relation(relation);
+        return sequence != null
+                ? sequence.equals(newest.sequence(relation))
+                : view != null && view.equals(newest.relation(relation));
+    }
 
-/// Whether the session may have waited for a lock. If so, this reads the catalog: the holder may have committed a change
+    /// Whether the session may have waited for a lock. If so, this reads the catalog: the holder may have committed a change
     /// without announcing it.
     ///
     /// @param waits an earlier value of [SessionLocks#waits]

@@ -355,7 +355,7 @@ class ForwardingFaultsTest {
         client.run(isInBlock ? "BEGIN" : "ROLLBACK");
         Promise<String> result = client.start(CALLED);
         world.runFor(Duration.ofMillis(200));
-        assertThat(counter("quorate_sql_forward_returned_total")).isEqualTo(1);
+        assertThat(counter("quorate_sql_forward_returned_total")).isZero();
         other.run("COMMIT");
 
         String row = await(result);

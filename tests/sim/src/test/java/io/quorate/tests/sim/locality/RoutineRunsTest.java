@@ -108,7 +108,7 @@ class RoutineRunsTest {
         long many = roundTripsOf(kind, isInBlock, loop, 3_000);
 
         assertThat(many).isLessThanOrEqualTo(few);
-assertThat(few).isLessThan(35);
+        assertThat(few).isLessThan(35);
         assertThat(returned()).isZero();
     }
 
@@ -153,8 +153,8 @@ assertThat(few).isLessThan(35);
         String pid = client.run("SELECT pg_backend_pid()");
         Promise<String> result = startBlocked(isInBlock, TELLING);
         world.runFor(Duration.ofSeconds(6));
-owner.run("ANALYZE item");
-owner.run("ALTER TABLE log ALTER note SET DEFAULT 'none'");
+        owner.run("ANALYZE item");
+        owner.run("ALTER TABLE log ALTER note SET DEFAULT 'none'");
 
         assertThat(client.sql.takeNotices()).isEqualTo(numbers(1, 20));
         assertThat(tryLock(1)).isEqualTo("55P03");
@@ -251,18 +251,18 @@ owner.run("ALTER TABLE log ALTER note SET DEFAULT 'none'");
     }
 
     @Test
-void aTableLockBeforeTheRootTakesItsOwnDiscardsTheLeaf() {
-Promise<String> result = startBlocked(true, BUMP_30 + "DELETE FROM log WHERE id = 0;");
-owner.run(block("LOCK log;"));
-world.runFor(Duration.ofSeconds(1));
-other.run("COMMIT");
+    void aTableLockBeforeTheRootTakesItsOwnDiscardsTheLeaf() {
+        Promise<String> result = startBlocked(true, BUMP_30 + "DELETE FROM log WHERE id = 0;");
+        owner.run(block("LOCK log;"));
+        world.runFor(Duration.ofSeconds(1));
+        other.run("COMMIT");
 
-assertThat(await(result)).isEmpty();
-assertThat(returned()).isOne();
-assertBumped(1);
-}
+        assertThat(await(result)).isEmpty();
+        assertThat(returned()).isOne();
+        assertBumped(1);
+    }
 
-@Test
+    @Test
     void aRunThatComesBackRepeatsNoNotice() {
         Promise<String> result =
                 startBlocked(false, TELLING + "PERFORM set_config('app.mark', 'set', false);");
@@ -419,10 +419,16 @@ assertBumped(1);
     }
 
     private static List<Object> fieldsOf(QuorateException error) {
-return Arrays.asList(error.sqlState(), error.message(), error.detail(), error.hint(), error.context(), error.object());
-}
+        return Arrays.asList(
+                error.sqlState(),
+                error.message(),
+                error.detail(),
+                error.hint(),
+                error.context(),
+                error.object());
+    }
 
-private static List<String> numbers(int first, int last) {
+    private static List<String> numbers(int first, int last) {
         return IntStream.rangeClosed(first, last).mapToObj(Integer::toString).toList();
     }
 
