@@ -82,7 +82,9 @@ final class RoutineForwarder {
 
     /// Whether the other node should commit a statement that stands alone. A listening session gets its own notifications from its commit.
     boolean suitsReceipt(@Nullable CompiledPlan plan) {
-        return !transactions.active().isReadOnly()
+        // After a leaf has come back, the transaction here is open and may hold row locks.
+        return transactions.active().current() == null
+                && !transactions.active().isReadOnly()
                 && transactions.channels().listening().isEmpty()
                 && (plan == null
                         || !plan.physical().returnsRows()

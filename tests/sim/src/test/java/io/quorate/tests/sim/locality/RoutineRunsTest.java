@@ -263,6 +263,32 @@ class RoutineRunsTest {
     }
 
     @Test
+    void aCallThatMovesAfterItsLeafCameBackDoesNotWaitForItself() {
+        String call =
+                define(
+                        "SELECT",
+                        "BEGIN PERFORM FROM log WHERE id = 1; IF current_setting('app.bumps', true) = 'on' THEN "
+                                + BUMP_30
+                                + " END IF; END");
+        for (int run = 0; run < 3; run++) {
+            client.run(call);
+        }
+        client.run("SET app.bumps = 'on'");
+        other.run("BEGIN");
+        other.run("SELECT FROM item WHERE id = 20 FOR UPDATE");
+        Promise<String> result = client.start(call);
+        world.runFor(Duration.ofMillis(20));
+        world.network().cut(leader, gateway);
+        other.run("COMMIT");
+        world.runFor(Duration.ofMillis(50));
+        world.network().heal();
+
+        assertThat(await(result)).isEmpty();
+        assertThat(returned()).isOne();
+        assertBumped(1);
+    }
+
+    @Test
     void aRunThatComesBackRepeatsNoNotice() {
         Promise<String> result =
                 startBlocked(false, TELLING + "PERFORM set_config('app.mark', 'set', false);");
