@@ -22,7 +22,6 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -181,11 +180,18 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     /// Takes several locks; with one round trip if none of them is contended.
     public void lockAll(List<LockTag> tags, TableLockMode mode, Scope scope) {
-        Deque<LockTag> missing = new ArrayDeque<>();
-        for (LockTag tag : new LinkedHashSet<>(tags)) {
-            Hold hold = holdOf(tag, mode);
+        Map<LockTag, TableLockMode> modes = new LinkedHashMap<>();
+        tags.forEach(tag -> modes.put(tag, mode));
+        lockAll(modes, scope);
+    }
+
+    /// The same for locks of different modes, in the map's order.
+    public void lockAll(Map<LockTag, TableLockMode> modes, Scope scope) {
+        Deque<Key> missing = new ArrayDeque<>();
+        for (Map.Entry<LockTag, TableLockMode> wanted : modes.entrySet()) {
+            Hold hold = holdOf(wanted.getKey(), wanted.getValue());
             if (hold == null) {
-                missing.add(tag);
+                missing.add(new Key(wanted.getKey(), wanted.getValue()));
             } else {
                 extend(hold, scope);
             }
@@ -194,7 +200,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         // order.
         Deque<LocalClaim> tries = new ArrayDeque<>();
         try (LockWaiter waiter = newWaiter()) {
-            missing.forEach(tag -> tries.add(request(tag, mode, Claim.State.TRYING)));
+            missing.forEach(key -> tries.add(request(key.tag(), key.mode(), Claim.State.TRYING)));
             while (!tries.isEmpty()
                     && outcomeOf(tries.getFirst(), waiter) instanceof Outcome.Granted) {
                 extend(adopt(tries.removeFirst()), scope);
@@ -203,7 +209,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         } finally {
             release(List.copyOf(tries));
         }
-        missing.forEach(tag -> lock(tag, mode, scope));
+        missing.forEach(key -> lock(key.tag(), key.mode(), scope));
     }
 
     /// Replaces the transaction's READ locks by ACCESS SHARE. Each new lock takes the place of the old one, so it outlasts

@@ -21,6 +21,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -207,7 +208,7 @@ public final class SchemaLocks {
 
     /// Keeps out other transactions that lock the same name, until this one ends.
     public void lockExclusively(String name) {
-        lockObjects(List.of(name), TableLockMode.EXCLUSIVE);
+        lockObjects(List.of(name), List.of());
     }
 
     /// Keeps the roles of a large object from being dropped until this transaction ends.
@@ -266,8 +267,7 @@ public final class SchemaLocks {
         lock(
                 footprint.tables().stream().filter(oid -> !overlay.hasTable(oid)).toList(),
                 TableLockMode.ACCESS_SHARE);
-        lockObjects(footprint.exclusiveLocks(), TableLockMode.EXCLUSIVE);
-        lockObjects(footprint.shared(), TableLockMode.SHARE);
+        lockObjects(footprint.exclusiveLocks(), footprint.shared());
         restartIfOvertaken(footprint, manager.reload());
         footprints.add(footprint);
     }
@@ -312,8 +312,11 @@ public final class SchemaLocks {
         locks.lockAll(tables.stream().map(LockTag::relation).toList(), mode, Scope.TRANSACTION);
     }
 
-    private void lockObjects(Collection<String> names, TableLockMode mode) {
-        locks.lockAll(names.stream().map(LockTag::object).toList(), mode, Scope.TRANSACTION);
+    private void lockObjects(Collection<String> exclusive, Collection<String> shared) {
+        Map<LockTag, TableLockMode> modes = new LinkedHashMap<>();
+        exclusive.forEach(name -> modes.put(LockTag.object(name), TableLockMode.EXCLUSIVE));
+        shared.forEach(name -> modes.putIfAbsent(LockTag.object(name), TableLockMode.SHARE));
+        locks.lockAll(modes, Scope.TRANSACTION);
     }
 
     // What others have committed meanwhile.
