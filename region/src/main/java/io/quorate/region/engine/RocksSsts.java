@@ -21,7 +21,7 @@ import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// RocksDB's SST files. It reads and writes only real files, so the bytes pass through the `ingest` directory.
+/// RocksDB's SST files. It reads and writes only real files, so the bytes pass through a [ScratchFile] and the `ingest` directory.
 ///
 /// @param unfiltered for LOCK, whose files are short-lived: there a Bloom filter does not pay for building it
 record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Supplier<Path> newFile)
@@ -96,7 +96,8 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
     }
 
     private final class FileWriter implements Writer {
-        private final Path path = newFile.get();
+        private final ScratchFile scratch;
+private final Path path;
         private final EnvOptions envOptions;
         private final SstFileWriter file;
 
@@ -107,7 +108,9 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
 
         FileWriter(Options ofFile) {
             engine.enter();
-            envOptions = new EnvOptions();
+            scratch = new ScratchFile(newFile.get());
+path = scratch.path();
+envOptions = new EnvOptions();
             file = new SstFileWriter(envOptions, ofFile);
             try {
                 file.open(path.toString());
@@ -158,7 +161,7 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
             file.close();
             envOptions.close();
             try {
-                Files.deleteIfExists(path);
+                scratch.close();
             } catch (IOException e) {
                 log.warn("a file stays until the next start file={} why={}", path, e.toString());
             }
