@@ -40,7 +40,10 @@ public final class LogWriter {
     /// So often a full disk is asked whether it has room again.
     private static final long FULL_DELAY_NANOS = 200_000_000L;
 
-    private final Env env;
+    /// The least time between two steps in which unused space is released. Probes wake an idle writer for them.
+private static final long RELEASE_NANOS = 500_000_000L;
+
+private final Env env;
     private final RaftLog log;
     private final long writeBytesMax;
 
@@ -67,6 +70,7 @@ public final class LogWriter {
 
     private long lastSyncNanos;
     private long lastTidyNanos;
+private long lastReleaseNanos;
     private boolean stopping;
 
     /// The oldest task does not fit on the disk.
@@ -90,6 +94,7 @@ public final class LogWriter {
         this.writeBytesMax = writeBytesMax;
         this.lastSyncNanos = env.clock().nanos();
         this.lastTidyNanos = lastSyncNanos;
+this.lastReleaseNanos = lastSyncNanos;
         this.bulkGraceEndNanos = lastSyncNanos;
     }
 
@@ -158,6 +163,7 @@ public final class LogWriter {
                     writeSome();
                 }
                 passProbes();
+releaseSpace();
             }
         } catch (RuntimeException | Error e) {
             env.halt("the log writer failed", e);
@@ -229,7 +235,11 @@ public final class LogWriter {
         lastTidyNanos = env.clock().nanos();
     }
 
-    private long waitNanos() {
+    private void releaseSpace() {
+if (env.clock().nanos() - lastReleaseNanos >= RELEASE_NANOS) { log.releaseSpace(); lastReleaseNanos = env.clock().nanos(); }
+}
+
+private long waitNanos() {
         if (stalled) {
             return FULL_DELAY_NANOS;
         }

@@ -306,10 +306,8 @@ public final class RaftLog implements Closeable {
     public void tidyUp() {
         try {
             purge();
-            if (savesSpace) {
-                spares.trim();
-            }
-            boolean room = active.fillAhead(config.extentBytes(), config.segmentBytes());
+            while ((savesSpace || full) && spares.hasSurplus()) { spares.shrink(Long.MAX_VALUE); }
+            boolean room = active.fillAhead(config.aheadBytes(), config.segmentBytes());
             room &= spares.complete();
             if (full == room) {
                 full = !room;
@@ -324,7 +322,12 @@ public final class RaftLog implements Closeable {
         }
     }
 
-    /// The groups because of which the oldest segment is still there, if it is time to ask them to
+    /// Gives one extent of the purged segments back to the file system, if any is left.
+public void releaseSpace() {
+try { if (spares.hasSurplus()) { spares.shrink(config.extentBytes()); } } catch (IOException e) { throw failed("shrink a spare of the log", e); }
+}
+
+/// The groups because of which the oldest segment is still there, if it is time to ask them to
     /// [move][LogBatch#move] their entries or to do without them. Once for each segment.
     public List<GroupId> holdingUp() {
         long oldest = segments.firstKey();
@@ -423,7 +426,7 @@ public final class RaftLog implements Closeable {
     private boolean hasRoom(long bytes) {
         return active.isOpen()
                 && (!active.hasRecords() || active.end() + bytes <= config.segmentBytes())
-                && active.reserve(bytes, config.extentBytes());
+                && active.reserve(bytes, config.aheadBytes());
     }
 
     /// What the next record says of those before it; null if nothing.
@@ -531,10 +534,7 @@ public final class RaftLog implements Closeable {
     private void drop(Segment segment) throws IOException {
         segments.remove(segment.sequence());
         segment.close();
-        boolean usual = segment.filled() <= config.segmentBytes() + config.extentBytes();
-        if (!usual || !spares.takeIn(segment.sequence())) {
-            disk.delete(LogFormat.path(segment.sequence()));
-        }
+        spares.takeIn(segment);
         disk.syncDirectory(LogFormat.DIRECTORY);
     }
 

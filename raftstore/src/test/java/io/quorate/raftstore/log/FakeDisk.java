@@ -56,7 +56,7 @@ final class FakeDisk implements Disk {
         bytesMax = usedBytes() + bytes;
     }
 
-    private long usedBytes() {
+    long usedBytes() {
         return files.values().stream().mapToLong(file -> file.content.length).sum();
     }
 
@@ -265,7 +265,8 @@ final class FakeDisk implements Disk {
 
         @Override
         public void truncate(long size) {
-            throw new AssertionError("the log never truncates a file");
+            operation();
+state.content = Arrays.copyOf(state.content, (int) size);
         }
 
         @Override

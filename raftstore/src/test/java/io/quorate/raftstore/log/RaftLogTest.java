@@ -75,9 +75,9 @@ class RaftLogTest {
         log.write(once);
         three.compacted(40, 8);
         fill(log, two, 1, 60);
-        int before = disk.list("raft").size();
+        long before = log.bytes();
         compact(log, two, 50);
-        assertThat(disk.list("raft").size()).isLessThan(before);
+        assertThat(log.bytes()).isLessThan(before);
         log.close();
 
         RaftLog again = world.open(disk);
@@ -444,13 +444,13 @@ class RaftLogTest {
         assertThat(contents(group(again, G3))).containsExactly("1/1 a", "2/1 b", "3/2 c", "4/2 d");
     }
 
-    private static void fill(RaftLog log, GroupLog group, long from, long to) {
+    static void fill(RaftLog log, GroupLog group, long from, long to) {
         for (long index = from; index <= to; index++) {
             append(log, group, entry(index, 1, "v".repeat(400)));
         }
     }
 
-    private static void compact(RaftLog log, GroupLog group, long index) {
+    static void compact(RaftLog log, GroupLog group, long index) {
         long term = group.term(index);
         group.compacted(index, term);
         LogBatch batch = new LogBatch();
