@@ -1,6 +1,5 @@
 package io.quorate.common.env;
 
-import io.quorate.common.env.scheduler.BulkCredit;
 import io.quorate.common.env.scheduler.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Without it, the JVM lets those wait that a timer or the network woke, as long as others are there that only
 /// let them in: a read by key took fifty times as long beside six large queries.
 ///
-/// Bulk threads get every fourth seat that others want too, and together no more time than [Scheduler#bulkProcessors].
+/// Bulk threads get every fourth seat that others want too.
 ///
 /// One for all nodes of a process, which share its carriers.
 public final class Turns {
@@ -32,12 +31,11 @@ public final class Turns {
 
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// Guarded by `lock`, as are the next four.
+    /// Guarded by `lock`, as are the next three.
     private final @Nullable Seat[] seats;
 
     private final List<Thread> waiting = new ArrayList<>();
     private final List<Thread> waitingBulk = new ArrayList<>();
-    private final BulkCredit credit;
     private int bulkOvertaken;
 
     /// Not with one processor, which has to bring what is looked for.
@@ -51,7 +49,7 @@ public final class Turns {
     /// How often nobody else wanted to since. Of no weight: some may be lost.
     private int timesAlone;
 
-    private record Seat(Thread holder, long sinceNanos, boolean isBulk) {
+    private record Seat(Thread holder, long sinceNanos) {
         /// Who waits for something, or has ended, gives no notice of it.
         boolean isLeft() {
             return System.nanoTime() - sinceNanos >= LOOK_NANOS
@@ -67,12 +65,6 @@ public final class Turns {
         this.scheduler = scheduler;
         seats = new @Nullable Seat[seatCount];
         this.mayLookOut = mayLookOut;
-        credit =
-                new BulkCredit(
-                        scheduler == null
-                                ? () -> Double.POSITIVE_INFINITY
-                                : scheduler::bulkProcessors,
-                        System.nanoTime());
     }
 
     /// Leaves one half of the JVM's carriers to those who need a moment only.
@@ -187,12 +179,8 @@ public final class Turns {
 
     private void vacate(Thread thread) {
         int index = seatOf(thread);
-        Seat seat = index < 0 ? null : seats[index];
-        if (seat != null) {
+        if (index >= 0) {
             seats[index] = null;
-            if (seat.isBulk()) {
-                credit.charge(System.nanoTime() - seat.sinceNanos());
-            }
         }
     }
 
@@ -211,7 +199,7 @@ public final class Turns {
             if (seat < 0) {
                 return 1 + line.indexOf(self);
             }
-            seats[seat] = new Seat(self, System.nanoTime(), isBulk);
+            seats[seat] = new Seat(self, System.nanoTime());
             return 0;
         } finally {
             lock.unlock();
@@ -233,13 +221,10 @@ public final class Turns {
         if (waiting.isEmpty() && waitingBulk.isEmpty()) {
             return;
         }
-        int bulkSeats = 0;
         for (int i = 0; i < seats.length; i++) {
             Seat seat = seats[i];
             if (seat != null && seat.isLeft()) {
                 seats[i] = null;
-            } else if (seat != null && seat.isBulk()) {
-                bulkSeats++;
             }
         }
         long now = System.nanoTime();
@@ -247,14 +232,13 @@ public final class Turns {
             if (seats[i] != null) {
                 continue;
             }
-            boolean isBulkReady = !waitingBulk.isEmpty() && credit.admits(bulkSeats, now);
+            boolean isBulkReady = !waitingBulk.isEmpty();
             if (isBulkReady && (waiting.isEmpty() || bulkOvertaken >= BULK_OVERTAKEN_MAX)) {
                 bulkOvertaken = 0;
-                bulkSeats++;
-                seat(i, new Seat(waitingBulk.removeFirst(), now, true));
+                seat(i, new Seat(waitingBulk.removeFirst(), now));
             } else if (!waiting.isEmpty()) {
                 bulkOvertaken += isBulkReady ? 1 : 0;
-                seat(i, new Seat(waiting.removeFirst(), now, false));
+                seat(i, new Seat(waiting.removeFirst(), now));
             } else {
                 return;
             }

@@ -1,8 +1,6 @@
 package io.quorate.common.env.scheduler;
 
-import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
-import java.lang.management.PlatformManagedObject;
 import java.lang.management.ThreadMXBean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -11,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 /// The CPU time of a loop, summed over the platform threads that run it one after another.
 public final class CpuMeter {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
-    private static final PlatformManagedObject SYSTEM =
-            ManagementFactory.getOperatingSystemMXBean();
 
     private final AtomicLong endedNanos = new AtomicLong();
     private final AtomicLong reportedNanos = new AtomicLong();
@@ -48,10 +44,5 @@ public final class CpuMeter {
             nanos += running.get() == span ? Math.max(0, spanNanos) : 0;
         }
         return reportedNanos.accumulateAndGet(nanos, Math::max);
-    }
-
-    /// The CPU time of the whole process; constant where that is unknown.
-    static long ofProcess() {
-        return SYSTEM instanceof OperatingSystemMXBean system ? system.getProcessCpuTime() : 0;
     }
 }

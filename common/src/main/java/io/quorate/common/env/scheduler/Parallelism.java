@@ -62,11 +62,6 @@ final class Parallelism {
         return processors == 1 || width < processors || idleProcessors < SATURATED_IDLE_PROCESSORS;
     }
 
-    /// Of the machine in the last sample; all, if that is unknown. For the watchdog.
-    double idleProcessors() {
-        return idleProcessors;
-    }
-
     void adjust(long nowNanos) {
         if (nowNanos - sampledNanos < SAMPLE_NANOS || sampledIdleNanos < 0) {
             return;

@@ -21,7 +21,6 @@ public final class Scheduler {
     private final JdkInternals jdk;
     private final Parallelism parallelism;
     private final Watchdog watchdog;
-    private final BulkAllowance bulk;
     private final List<Shard> shards;
     private final List<Shard> peerShards;
     private final Map<String, CpuMeter> eventLoops = new TreeMap<>();
@@ -30,7 +29,6 @@ public final class Scheduler {
         this.jdk = jdk;
         this.parallelism = parallelism;
         watchdog = new Watchdog(new Supervision(), parallelism);
-        bulk = new BulkAllowance(parallelism.processors(), CpuMeter::ofProcess, System.nanoTime());
         int processors = parallelism.processors();
         if (processors < SHARDED_PROCESSORS_MIN) {
             shards = List.of(new Shard(1, parallelism, slotsMax, watchdog, null));
@@ -85,9 +83,9 @@ public final class Scheduler {
         return Collections.unmodifiableMap(eventLoops);
     }
 
-    /// How many processors bulk work may use now; see [BulkAllowance].
+    /// Always infinite: only CPU slots limit bulk work. For callers that were written against 0.4.0.
     public double bulkProcessors() {
-        return bulk.processors();
+        return Double.POSITIVE_INFINITY;
     }
 
     public Thread start(String name, Runnable body) {
@@ -184,12 +182,7 @@ public final class Scheduler {
 
         @Override
         public void sampleLoad(long nowNanos) {
-            long foregroundNanos = 0;
-            for (Shard shard : shards) {
-                foregroundNanos += shard.foregroundNanos();
-            }
             parallelism.adjust(nowNanos);
-            bulk.adjust(nowNanos, foregroundNanos, parallelism.idleProcessors());
         }
 
         @Override

@@ -8,7 +8,6 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -51,8 +50,6 @@ public final class Shard {
     private final Queue<Strand> ordinary = new ConcurrentLinkedQueue<>();
     private final Queue<Strand> urgent = new ConcurrentLinkedQueue<>();
     private final AtomicInteger load = new AtomicInteger();
-    private final AtomicLong foregroundNanos = new AtomicLong();
-
     private final Set<Carrier> carriers = ConcurrentHashMap.newKeySet();
     private final Deque<Carrier> idle = new ConcurrentLinkedDeque<>();
     private final AtomicInteger active = new AtomicInteger();
@@ -88,11 +85,6 @@ public final class Shard {
     /// How many of its threads are ready or running.
     int load() {
         return load.get();
-    }
-
-    /// The time so far in short steps of foreground threads.
-    long foregroundNanos() {
-        return foregroundNanos.get();
     }
 
     /// Whether a thread waits for a carrier.
@@ -242,25 +234,17 @@ public final class Shard {
         if (ordinary.isEmpty() || !takeSlot(self)) {
             return;
         }
-        long shortNanos = 0;
         try {
             for (Strand task = ordinary.poll(); task != null; task = ordinary.poll()) {
                 if (active.get() < Math.ceilDiv(parallelism.width(), shardCount) && hasWork()) {
                     wakeOne();
                 }
-                boolean wasBulk = task.isBulk();
-                long began = self.stepNanos;
-                long ended = runTask(self, task);
-                if (!wasBulk && !task.isBulk() && ended - began < ROUND_NANOS) {
-                    shortNanos += ended - began;
-                }
-                if (ended - roundBeganNanos >= ROUND_NANOS) {
+                if (runTask(self, task) - roundBeganNanos >= ROUND_NANOS) {
                     return;
                 }
             }
         } finally {
             releaseSlot(self);
-            foregroundNanos.addAndGet(shortNanos);
         }
     }
 

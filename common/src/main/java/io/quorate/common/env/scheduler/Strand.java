@@ -58,10 +58,6 @@ final class Strand implements Executor {
         return isLoop || work.isSystem();
     }
 
-    boolean isBulk() {
-        return work.isBulk();
-    }
-
     @Override
     public void execute(Runnable task) {
         if (continuation == null) {
