@@ -5,6 +5,8 @@
 #
 #   bench/bulk.sh                    10 million rows of 100 bytes
 #   ROWS=1000000 ROW_BYTES=500 bench/bulk.sh
+#   STEPS="index table" bench/bulk.sh    after COPY and ANALYZE, only these of: index table update
+#   ROWS=3000000 TABLE_PERCENT=100 STEPS=table bench/bulk.sh    the same CREATE TABLE AS from a smaller source
 #
 # Needs Linux, Debian's postgresql-15, python3, Maven for the build, and free disk for 25 times the data.
 set -euo pipefail
@@ -12,6 +14,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 rows=${ROWS:-10000000}
 row_bytes=${ROW_BYTES:-100}
+steps=${STEPS:-index table update}
+table_percent=${TABLE_PERCENT:-30}
 TOPOLOGY=three
 . bench/servers.sh
 . bench/large/steps.sh
@@ -55,19 +59,27 @@ compare() { # name, function, its arguments after the port
   print_row "$1" "$ours" "$millis"
 }
 
+check() { expect "$port" "$1" "$(ask "$pg_port" quorate "$1")"; }
+
 round() { # table rows
-  local table=$1 percentiles=() digest="select count(*), sum(account), sum(amount), sum(length(note)) from $1_copy
-    union all select count(*), 0, sum(amount), 0 from $1 where id <= $(($2 / 10)) order by 1"
+  local table=$1 percentiles=()
   python3 bench/large/rows.py "$2" "$row_bytes" >"$work/rows"
   compare COPY load
   compare ANALYZE run "analyze $table"
-  compare "CREATE INDEX" run "create index on $table (account)"
-  compare "CREATE TABLE AS" beside "create table ${table}_copy as select * from $table where id <= $(($2 * 3 / 10))"
-  print_row "p99 of the transactions beside it" "${percentiles[@]}"
+  if [[ $steps == *index* ]]; then
+    compare "CREATE INDEX" run "create index on $table (account)"
+  fi
+  if [[ $steps == *table* ]]; then
+    compare "CREATE TABLE AS" beside "create table ${table}_copy as select * from $table where id <= $(($2 * table_percent / 100))"
+    print_row "p99 of the transactions beside it" "${percentiles[@]}"
+    check "select count(*), sum(account), sum(amount), sum(length(note)) from ${table}_copy"
+  fi
   # Last, since it leaves the most background work. With the index PostgreSQL would also write an entry for each row.
-  for each in "$port" "$pg_port"; do ask "$each" quorate "drop index ${table}_account_idx"; done
-  compare UPDATE run "update $table set amount = amount + 1 where id <= $(($2 / 10))"
-  expect "$port" "$digest" "$(ask "$pg_port" quorate "$digest")"
+  if [[ $steps == *update* ]]; then
+    for each in "$port" "$pg_port"; do ask "$each" quorate "drop index if exists ${table}_account_idx"; done
+    compare UPDATE run "update $table set amount = amount + 1 where id <= $(($2 / 10))"
+    check "select count(*), sum(amount) from $table where id <= $(($2 / 10))"
+  fi
 }
 
 require_disk $((25 * rows * row_bytes))
