@@ -15,7 +15,7 @@ import io.quorate.raftstore.liveness.SupportTimes;
 /// @param shards loops among which the groups are divided
 /// @param appliers threads among which applying is divided
 /// @param segmentBytes size of a log file
-/// @param extentBytes how much of a log file is filled with zeros ahead of the writes
+/// @param extentBytes the room in a spare log file; at most so much is filled with zeros ahead of the writes
 /// @param entryCacheBytesMax log entries held in memory for followers that lag a little
 /// @param uncommittedBytesMax entries of one group proposed and not yet committed; beyond it,
 ///     proposals are refused as busy

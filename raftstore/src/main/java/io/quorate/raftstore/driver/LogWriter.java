@@ -41,9 +41,9 @@ public final class LogWriter {
     private static final long FULL_DELAY_NANOS = 200_000_000L;
 
     /// The least time between two steps in which unused space is released. Probes wake an idle writer for them.
-private static final long RELEASE_NANOS = 500_000_000L;
+    private static final long RELEASE_NANOS = 500_000_000L;
 
-private final Env env;
+    private final Env env;
     private final RaftLog log;
     private final long writeBytesMax;
 
@@ -70,7 +70,7 @@ private final Env env;
 
     private long lastSyncNanos;
     private long lastTidyNanos;
-private long lastReleaseNanos;
+    private long lastReleaseNanos;
     private boolean stopping;
 
     /// The oldest task does not fit on the disk.
@@ -94,7 +94,7 @@ private long lastReleaseNanos;
         this.writeBytesMax = writeBytesMax;
         this.lastSyncNanos = env.clock().nanos();
         this.lastTidyNanos = lastSyncNanos;
-this.lastReleaseNanos = lastSyncNanos;
+        this.lastReleaseNanos = lastSyncNanos;
         this.bulkGraceEndNanos = lastSyncNanos;
     }
 
@@ -163,7 +163,7 @@ this.lastReleaseNanos = lastSyncNanos;
                     writeSome();
                 }
                 passProbes();
-releaseSpace();
+                releaseSpace();
             }
         } catch (RuntimeException | Error e) {
             env.halt("the log writer failed", e);
@@ -236,10 +236,13 @@ releaseSpace();
     }
 
     private void releaseSpace() {
-if (env.clock().nanos() - lastReleaseNanos >= RELEASE_NANOS) { log.releaseSpace(); lastReleaseNanos = env.clock().nanos(); }
-}
+        if (env.clock().nanos() - lastReleaseNanos >= RELEASE_NANOS) {
+            log.releaseSpace();
+            lastReleaseNanos = env.clock().nanos();
+        }
+    }
 
-private long waitNanos() {
+    private long waitNanos() {
         if (stalled) {
             return FULL_DELAY_NANOS;
         }

@@ -10,11 +10,13 @@ package io.quorate.raftstore.log;
 public record LogConfig(long clusterId, int segmentBytes, int extentBytes, boolean syncSkipped) {
     private static final int AHEAD_BYTES_MAX = 512 << 10;
 
-public static LogConfig standard(long clusterId) {
+    public static LogConfig standard(long clusterId) {
         return new LogConfig(clusterId, 64 << 20, 4 << 20, false);
     }
 
-/// How much of a segment is filled with zeros ahead of the writes. Syncing a record then changes no file size, which halves
-/// its cost. These bytes reach the disk twice, so they are much fewer than a page of a bulk load has.
-int aheadBytes() { return Math.min(extentBytes, AHEAD_BYTES_MAX); }
+    /// How much of a segment is filled with zeros ahead of the writes. Syncing a record then changes no file size, which halves
+    /// its cost. These bytes reach the disk twice, so they are much fewer than a page of a bulk load has.
+    int aheadBytes() {
+        return Math.min(extentBytes, AHEAD_BYTES_MAX);
+    }
 }

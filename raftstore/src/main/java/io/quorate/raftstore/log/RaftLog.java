@@ -306,7 +306,9 @@ public final class RaftLog implements Closeable {
     public void tidyUp() {
         try {
             purge();
-            while ((savesSpace || full) && spares.hasSurplus()) { spares.shrink(Long.MAX_VALUE); }
+            while ((savesSpace || full) && spares.hasSurplus()) {
+                spares.shrink(Long.MAX_VALUE);
+            }
             boolean room = active.fillAhead(config.aheadBytes(), config.segmentBytes());
             room &= spares.complete();
             if (full == room) {
@@ -323,11 +325,17 @@ public final class RaftLog implements Closeable {
     }
 
     /// Gives one extent of the purged segments back to the file system, if any is left.
-public void releaseSpace() {
-try { if (spares.hasSurplus()) { spares.shrink(config.extentBytes()); } } catch (IOException e) { throw failed("shrink a spare of the log", e); }
-}
+    public void releaseSpace() {
+        try {
+            if (spares.hasSurplus()) {
+                spares.shrink(config.extentBytes());
+            }
+        } catch (IOException e) {
+            throw failed("shrink a spare of the log", e);
+        }
+    }
 
-/// The groups because of which the oldest segment is still there, if it is time to ask them to
+    /// The groups because of which the oldest segment is still there, if it is time to ask them to
     /// [move][LogBatch#move] their entries or to do without them. Once for each segment.
     public List<GroupId> holdingUp() {
         long oldest = segments.firstKey();

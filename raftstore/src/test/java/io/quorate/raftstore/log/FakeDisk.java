@@ -266,7 +266,7 @@ final class FakeDisk implements Disk {
         @Override
         public void truncate(long size) {
             operation();
-state.content = Arrays.copyOf(state.content, (int) size);
+            state.content = Arrays.copyOf(state.content, (int) size);
         }
 
         @Override

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 
 /// Purged segments are written again, or released in small steps.
 final class SparesTest {
-    private static final int SPARE_BYTES = LogFormat.SEGMENT_HEADER_BYTES + LogWorld.SMALL.extentBytes();
+    private static final int SPARE_BYTES =
+            LogFormat.SEGMENT_HEADER_BYTES + LogWorld.SMALL.extentBytes();
 
     private final LogWorld world = new LogWorld();
     private final FakeDisk disk = new FakeDisk();
@@ -44,7 +45,8 @@ final class SparesTest {
         for (int step = 0; step < 100; step++) {
             long before = disk.usedBytes();
             again.releaseSpace();
-            assertThat(before - disk.usedBytes()).isLessThan(SPARE_BYTES + LogWorld.SMALL.extentBytes());
+            assertThat(before - disk.usedBytes())
+                    .isLessThan(SPARE_BYTES + LogWorld.SMALL.extentBytes());
         }
         assertThat(disk.usedBytes() - again.bytes()).isEqualTo(2L * SPARE_BYTES);
     }

@@ -5,13 +5,12 @@ import java.util.concurrent.atomic.LongAdder;
 
 /// Decides from the latency of small commits how much of a store bulk writes get.
 ///
-/// The share is a number of small pages at once. Below 1 it is the part of the time in which one runs. It halves after a
+/// The share is a number of small pages at once, and at least one. It halves after a
 /// round in which commits were slow, here or on a follower, and grows otherwise. Without commits bulk writes get everything.
 final class BulkShare {
     private static final long PAGE_BYTES = 2 << 20;
-    private static final double SHARE_MIN = 0.1;
+    private static final double SHARE_MIN = 1;
     private static final double GROWTH = 1.15;
-    private static final long PAUSE_NANOS_MAX = 2_000_000_000L;
 
     /// Fewer commits in a round are taken for housekeeping.
     private static final int COMMITS_MIN = 4;
@@ -64,17 +63,11 @@ final class BulkShare {
 
     /// A bulk write may start while fewer bytes than this are running.
     long runningBytesMax() {
-        double current = share;
-        return current < 1 ? 1 : (long) (current * PAGE_BYTES);
+        return 1 + (long) ((share - SHARE_MIN) * PAGE_BYTES);
     }
 
     long percent() {
         return (long) Math.ceil(100 * share / everything());
-    }
-
-    /// The pause after a bulk write that took so long.
-    long pauseNanos(long workNanos) {
-        return Math.clamp((long) (workNanos * (1 / share - 1)), 0, PAUSE_NANOS_MAX);
     }
 
     void endRound() {
@@ -96,7 +89,7 @@ final class BulkShare {
             share = everything();
         } else if (!hasBulk) {
             // A load starts slowly, because feedback takes a round.
-            share = ceiling / 4;
+            share = Math.max(SHARE_MIN, ceiling / 4);
         } else if (areCommitsSlow || isFollowerSlow) {
             share = Math.max(SHARE_MIN, Math.min(current, ceiling) / 2);
         } else {

@@ -118,20 +118,17 @@ public final class WriteAdmission {
         if (!queue.enter(region, cost.bytes(), deadlineNanos)) {
             return THROTTLED;
         }
-        long pauseNanos = 0;
         try {
             if (!bulkWrites.admit(cost.bytes(), backlogs.ofAll(region.replicas()), waitNanos / 2)) {
                 return THROTTLED;
             }
-            long beganNanos = env.clock().nanos();
             share.noteBulk();
             RegionReply reply = write.get();
             share.noteBulk();
-            pauseNanos = share.pauseNanos(env.clock().nanos() - beganNanos);
             charge(region, cost.bytes(), reply);
             return reply;
         } finally {
-            leaveAfter(pauseNanos, region.id(), cost.bytes());
+            queue.leave(region.id(), cost.bytes());
         }
     }
 
@@ -146,20 +143,5 @@ public final class WriteAdmission {
                 flow.charge(group, store, bytes);
             }
         }
-    }
-
-    /// The write keeps its room during the pause, which delays the next write and not this one's reply.
-    private void leaveAfter(long pauseNanos, RegionId region, long bytes) {
-        if (pauseNanos == 0) {
-            queue.leave(region, bytes);
-            return;
-        }
-        env.tasks()
-                .start(
-                        "bulk-pause",
-                        () -> {
-                            env.tasks().sleepNanos(pauseNanos);
-                            queue.leave(region, bytes);
-                        });
     }
 }

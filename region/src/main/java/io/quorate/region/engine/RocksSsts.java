@@ -97,7 +97,7 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
 
     private final class FileWriter implements Writer {
         private final ScratchFile scratch;
-private final Path path;
+        private final Path path;
         private final EnvOptions envOptions;
         private final SstFileWriter file;
 
@@ -109,8 +109,8 @@ private final Path path;
         FileWriter(Options ofFile) {
             engine.enter();
             scratch = new ScratchFile(newFile.get());
-path = scratch.path();
-envOptions = new EnvOptions();
+            path = scratch.path();
+            envOptions = new EnvOptions();
             file = new SstFileWriter(envOptions, ofFile);
             try {
                 file.open(path.toString());

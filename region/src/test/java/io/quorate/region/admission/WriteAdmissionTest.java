@@ -109,7 +109,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void aLoadYieldsToCommitsThatItDelaysAndThenResumes() {
+    void aLoadThatDelaysCommitsRunsOnePageAtATimeWithoutPauses() {
         fileNanos.put(leader, SECOND_NANOS / 40);
         isCommitting = true;
         for (int each = 0; each < 3; each++) {
@@ -124,12 +124,14 @@ class WriteAdmissionTest {
                             });
         }
         cluster.world().runFor(Duration.ofSeconds(2));
-        startLoaders(1, 1_000, PAGE_VALUE.slice(0, MIB / 4));
-        int beside = pagesIn(4);
+        startLoaders(8, 1_000, PAGE_VALUE.slice(0, MIB / 16));
+        pagesIn(2);
+        int beside = pagesIn(2);
+        assertThat(millisOf(() -> commit(100))).as("behind one page, not eight").isLessThan(100);
         isCommitting = false;
         pagesIn(2);
-
-        assertThat(beside).isBetween(3, pagesIn(4) * 2 / 3);
+        int alone = pagesIn(2);
+        assertThat(beside).isBetween(alone / 2, alone - 1);
     }
 
     private void beforeEngineCall(NodeId node, String method) {

@@ -9,6 +9,8 @@ import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine.Family;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class RocksSstsTest {
@@ -72,6 +74,17 @@ class RocksSstsTest {
             engine.sstFormat().ingest(Family.LOCK, file(engine, 0, KEYS));
 
             assertThat(engine.persisted(Family.WRITE, key(7))).isEqualTo(value(7));
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aFileIsBuiltWithoutTheDisk() {
+        try (RocksEngine engine = open("store");
+                SstFormat.Writer writer = engine.sstFormat().newWriter(Family.WRITE)) {
+            writer.put(key(0), value(0));
+            assertThat(writer.finish().length()).isPositive();
+            assertThat(directory.resolve("store/ingest")).isEmptyDirectory();
         }
     }
 

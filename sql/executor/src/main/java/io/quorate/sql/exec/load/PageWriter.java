@@ -30,8 +30,9 @@ public final class PageWriter implements KeySink {
 
     private static final long PAGE_BYTES_MIN = 2 << 20;
 
-    /// Pages shrink while they take longer, as when they yield to commits, and grow while they take less than half of it.
-    private static final long PAGE_NANOS = 1_000_000_000L;
+    /// Pages shrink while they take longer, and grow while they take less than half of it. Commits wait for the disk while a
+    /// page is synced.
+    private static final long PAGE_NANOS = 250_000_000L;
 
     private static final int PAGES_PER_REGION_MIN = 8;
     private static final int UNDER_WAY_MIN = 2;
