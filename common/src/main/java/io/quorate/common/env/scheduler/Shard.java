@@ -178,10 +178,12 @@ public final class Shard {
         }
     }
 
-    /// Adds a carrier if there is none to run a ready thread or to poll.
+    /// Adds a carrier if there is none to run a ready thread or to poll. The poller may have been given a task while a
+    /// carrier still counted as active, so it is woken for that too.
     private void cover() {
         if (active.get() == 0) {
-            if (hasWork()) {
+            Poller shared = poller;
+            if (hasWork() || (shared != null && shared.hasTasks())) {
                 wakeOne();
             } else if (needsPolling()) {
                 addCarrier();
