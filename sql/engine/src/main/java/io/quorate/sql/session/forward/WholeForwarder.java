@@ -94,7 +94,7 @@ final class WholeForwarder {
             reply.addUsageTo(session.usage().tally());
         }
         if (reply.ending() == Ending.COMMITTED) {
-            session.login().client().afterCommit();
+            session.transactions().completion().noteCommittedElsewhere();
         }
         return reply;
     }

@@ -32,6 +32,9 @@ public final class TransactionCompletion {
     private final Client client;
     private final List<TransactionListener> listeners;
 
+    /// Whether the transaction's only statement has committed it ahead of the Sync.
+    private boolean isCommitted;
+
     TransactionCompletion(
             ActiveTransaction active,
             TransactionBlock block,
@@ -86,7 +89,9 @@ public final class TransactionCompletion {
                 }
                 commitWithNotifications(open);
             } else {
-                locks.requireHeld();
+                if (!isCommitted) {
+                    locks.requireHeld();
+                }
                 channels.commit(null, _ -> {});
             }
         } catch (QuorateException refused) {
@@ -110,10 +115,17 @@ public final class TransactionCompletion {
     /// The table locks and settings of the statement last until the Sync.
     public void commitAlone() {
         commitWithNotifications(active.require());
+        isCommitted = true;
         active.set(null);
         captured.clear();
         guard.end();
         locks.id().end();
+    }
+
+    /// Notes that another node has committed the transaction. A lock that is lost from now on does not fail the Sync.
+    public void noteCommittedElsewhere() {
+        isCommitted = true;
+        client.afterCommit();
     }
 
     /// Does nothing if the statement has no transaction.
@@ -210,6 +222,7 @@ public final class TransactionCompletion {
     }
 
     private void forget(boolean committed) {
+        isCommitted = false;
         block.end();
         active.end();
         savepoints.keep(0);

@@ -163,6 +163,30 @@ class ForwardingFaultsTest {
         assertDoneOnce(statement, row);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void locksLostBetweenTheCommitAndTheSyncDoNotFailTheStatement(boolean isForwarded) {
+        if (!isForwarded) {
+            client.run("ALTER TABLE events TRANSFER LEADER TO " + gateway.value());
+            world.runFor(CALL);
+            client.run(INSERT.replace("new", "old"));
+        }
+        long before = forwarded();
+        Runnable loseLocks =
+                () -> {
+                    world.network().partition(List.of(gateway), List.of(leader, third));
+                    Promise<String> locked = other.start("BEGIN", "LOCK TABLE events", "COMMIT");
+                    assertThat(locked.await(client.env, 4 * LATE.toNanos())).isEmpty();
+                    world.network().heal();
+                };
+
+        world.run(
+                client.env, () -> client.sql.pipeline(List.of(INSERT), (_, _) -> loseLocks.run()));
+
+        assertThat(forwarded() - before).isEqualTo(isForwarded ? 1 : 0);
+        assertInsertedOnce(other.run(INSERTED));
+    }
+
     @Test
     void theOutcomeIsLearnedAfterAHeartbeatHasProlongedTheLocks() {
         LeafTransactions.Receipt receipt = on(gateway, () -> leaves(gateway).openReceipt(FIRST));
