@@ -79,6 +79,17 @@ final class ViewKeysTest {
             assertThat(answer(session, "EXPLAIN " + differing).toString())
                     .contains("Search Key: v." + column);
             assertThat(answer(session, differing)).as(name + "." + column).containsExactly("k");
+            // One statement soon builds an index. With a statement for each value, all are searched
+            // for.
+            run(
+                    session,
+                    """
+                    DO $$ DECLARE g record; BEGIN
+                    FOR g IN SELECT %2$s AS k, %3$s AS s, array_agg(v::text ORDER BY v::text) AS whole FROM %1$s v GROUP BY 1, 2 LOOP
+                        ASSERT g.whole = ARRAY(SELECT v::text FROM %1$s v WHERE %2$s = g.k AND %3$s = g.s ORDER BY 1), g.k::text;
+                    END LOOP; END $$
+                    """
+                            .formatted(name, column, schema));
         }
     }
 
@@ -144,5 +155,8 @@ final class ViewKeysTest {
                 "SELECT (SELECT relname FROM pg_class WHERE n <> '%s' AND oid = n::regclass) FROM unnest('{t,missing}'::text[]) n";
         assertThat(answer(session, query.formatted("missing"))).hasSize(3).contains("t");
         assertThat(answer(session, query.formatted("t")).toString()).contains("42P01");
+        String guarded =
+                "SELECT count(*) FROM pg_attribute WHERE to_regclass('missing') IS NOT NULL AND attrelid = (SELECT 'missing'::text::regclass)";
+        assertThat(answer(session, guarded)).containsExactly("count", "0");
     }
 }

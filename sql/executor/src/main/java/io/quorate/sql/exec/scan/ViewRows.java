@@ -27,6 +27,9 @@ final class ViewRows implements SystemView.Scan {
 
     private SystemView.@Nullable Search search;
 
+    /// Null unless the scan searches for values, as opposed to patterns.
+    private @Nullable ViewIndex index;
+
     ViewRows(PlanNode.ViewScan node, Frame frame) {
         this.node = node;
         this.frame = frame;
@@ -36,9 +39,17 @@ final class ViewRows implements SystemView.Scan {
     /// The caller still has to apply [#hasWantedKey] and the whole filter.
     Iterator<@Nullable Object[]> open() {
         search = node.search() == null ? null : ViewSearches.evaluate(node.search(), frame);
-        node.view()
-                .rows()
-                .produce(Check.present(frame.context().system(), "a session reads the view"), this);
+        SystemView.SystemContext context =
+                Check.present(frame.context().system(), "a session reads the view");
+        index = null;
+        if (search != null && node.search() != null && !node.search().form().isPattern()) {
+            index = ViewIndex.of(node.view(), search, frame);
+            Iterable<@Nullable Object[]> found = index.find(node.view(), search, context);
+            if (found != null) {
+                return found.iterator();
+            }
+        }
+        node.view().rows().produce(context, this);
         return rows.iterator();
     }
 
@@ -47,12 +58,13 @@ final class ViewRows implements SystemView.Scan {
         return search;
     }
 
-    /// False if the scan searches for some values of a key, and the row has none of them.
+    /// False if the scan searches for some values of a key, and the row has none of them. Counts the row as visited.
     boolean hasWantedKey(@Nullable Object[] row) {
-        return search == null
-                || node.search() == null
-                || node.search().form().isPattern()
-                || search.values().contains(row[search.key().column()]);
+        if (search == null || index == null) {
+            return true;
+        }
+        index.noteVisit();
+        return search.values().contains(row[search.key().column()]);
     }
 
     @Override

@@ -57,6 +57,13 @@ public final class HeldRows implements Iterable<@Nullable Object[]>, AutoCloseab
         target.add(row);
     }
 
+    /// Moves the rows to disk, to free their memory. Only before anything was read.
+    public void spill() {
+        if (file == null) {
+            moveToFile();
+        }
+    }
+
     private RowFile moveToFile() {
         RowFile target = account.newFile();
         file = target;

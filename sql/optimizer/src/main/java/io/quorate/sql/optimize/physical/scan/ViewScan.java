@@ -48,9 +48,13 @@ public record ViewScan(LogicalScan scan, SystemView view, @Nullable KeyPath path
 
     private static List<ViewCondition> conditionsOn(LogicalScan scan, int column) {
         List<ViewCondition> found = new ArrayList<>();
+        // A conjunct without columns may guard a subquery that fails, and a search would run that
+        // first.
+        boolean hasGuard = scan.read().conjuncts().stream().anyMatch(Exprs::isRowless);
         for (Expr conjunct : scan.read().conjuncts()) {
             ViewCondition condition = ViewCondition.of(conjunct, column);
             if (condition != null
+                    && !(hasGuard && Exprs.containsSubquery(conjunct))
                     && condition.operands().stream().allMatch(ViewScan::isKnownAhead)) {
                 found.add(condition);
             }
