@@ -25,6 +25,9 @@ public final class GarbageScan {
     /// Records that are too new are stepped over up to so many in a row; then the cursor seeks.
     private static final int STEPS_MAX = 8;
 
+    /// A page ends once it has read so many bytes of long values. Snapshot installs and shutdown wait for the end of a page.
+    private static final long VALUE_BYTES_MAX = 4 << 20;
+
     private final VersionSnapshot snapshot;
     private final Timestamp safePoint;
     private final EngineBatch garbage = new EngineBatch();
@@ -78,7 +81,7 @@ public final class GarbageScan {
         this.safePoint = safePoint;
     }
 
-    /// Looks at about `recordsMax` records. A page may end among the versions of a key; write its
+    /// Looks at about `recordsMax` records, or fewer with long values. A page may end among the versions of a key; write its
     /// deletes before asking for the next one, or it will find them again.
     ///
     /// @param unjudged of the page before. It spares the walk over the tombstones that earlier pages left in a hot key
@@ -103,7 +106,8 @@ public final class GarbageScan {
                     prefix = VersionKey.prefixOf(key);
                     tooNew = 0;
                 }
-                if (sameKey ? garbage.writes().size() >= recordsMax : records >= recordsMax) {
+                long work = sameKey ? garbage.writes().size() : records;
+                if (work >= recordsMax || valueBytes >= VALUE_BYTES_MAX) {
                     return new Page(
                             garbage,
                             records,
