@@ -53,7 +53,8 @@ final class Features {
                     new Feature(0.25, SharedStateFeatures::sequenceChanges),
                     new Feature(0.25, SharedStateFeatures::sharedLargeObject),
                     new Feature(0.3, SharedStateFeatures::transactionIds),
-                    new Feature(0.2, SharedStateFeatures::openWriters));
+                    new Feature(0.2, SharedStateFeatures::openWriters),
+                    new Feature(0.2, Features::tree));
 
     private Features() {}
 
@@ -346,6 +347,26 @@ final class Features {
                 "DELETE FROM p WHERE id = {old} RETURNING n",
                 "UPDATE p SET id = {new} WHERE id = {old}",
                 "DELETE FROM p WHERE {where}");
+    }
+
+    /// A table that refers to itself, for cascades and recursive queries of several levels. Row 10 is the root.
+    private static void tree(Grammar g) {
+        g.define("CREATE TABLE tree " + COLUMNS);
+        g.define("ALTER TABLE tree ADD FOREIGN KEY (r) REFERENCES tree ON DELETE CASCADE");
+        if (g.chance(0.5)) {
+            g.define("CREATE INDEX ON tree (r)");
+        }
+        g.schema.tables().add("tree");
+        g.schema.inserts().add("INSERT INTO tree SELECT 10 * i, 10 * nullif(i / 2, 0), i, 0 FROM generate_series(1, 9) i");
+        g.rule("branch", "10", "10", "20", "30");
+        g.rule("twig", "40", "60", "70", "80");
+        g.rule("query", "WITH RECURSIVE w AS (SELECT id FROM tree WHERE id = {branch} UNION SELECT c.id FROM w JOIN tree c ON c.r = w.id) SELECT id, (SELECT n FROM tree WHERE id = w.id) FROM w ORDER BY 1");
+        g.rule("write",
+            "DELETE FROM tree WHERE id = {branch}",
+            "DELETE FROM tree WHERE id = {branch}",
+            "INSERT INTO tree VALUES (100 + {new}, {twig}, 0, 0)",
+            "UPDATE tree SET n = n + 1 WHERE id = {twig}",
+            "UPDATE tree SET r = NULL WHERE id = {twig}");
     }
 
     private static void views(Grammar g) {
