@@ -197,7 +197,7 @@ final class RootFork implements LeafTransactions.Fork {
         }
         ByteSlice primary = delta.primary();
         if (primary != null && !delta.held().isEmpty()) {
-            root.locks().adopt(delta.held(), primary);
+            root.locks().adopt(delta.held(), primary, forkedNanos);
         }
         for (LockLog.Entry entry : delta.noted()) {
             root.locks().note(entry.key(), entry.lock().mode(), entry.lock().since());

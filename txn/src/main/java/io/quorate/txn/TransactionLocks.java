@@ -131,10 +131,10 @@ final class TransactionLocks {
     /// Takes over the locks of a leaf.
     ///
     /// @param taken if the transaction has no primary yet, that one's first
-    void adopt(List<LockLog.Entry> taken, ByteSlice primary) {
+    void adopt(List<LockLog.Entry> taken, ByteSlice primary, long forkedNanos) {
         taken.forEach(entry -> buffer.countLock(entry.key()));
         taken.forEach(entry -> table.add(List.of(entry.key()), primary, entry.lock()));
-        services.keepAlive().watch(age.get(), primary);
+        services.keepAlive().watch(age.get(), primary, forkedNanos);
         register();
     }
 

@@ -65,8 +65,13 @@ public final class KeepAlive {
 
     /// Keeps the transaction alive from now on until [#forget]. Does nothing if it is watched already.
     public void watch(TransactionAge age, ByteSlice primary) {
+        watch(age, primary, env.clock().nanos());
+    }
+
+    /// The same for a primary that may have been locked as early as `lockedNanos`, and has used up part of its first TTL.
+    public void watch(TransactionAge age, ByteSlice primary, long lockedNanos) {
         boolean startTask;
-        long first = env.clock().nanos() + Slack.stretch(env, FIRST_BEAT_NANOS);
+        long first = lockedNanos + Slack.stretch(env, FIRST_BEAT_NANOS);
         try (Stripe<SortedMap<Timestamp, Watched>> stripe = watched.lock(age.start().value())) {
             stripe.part().putIfAbsent(age.start(), new Watched(age, primary, first));
             startTask = !running.get() && !running.getAndSet(true);
