@@ -27,7 +27,7 @@ public final class SessionSequences {
     /// A session with more values of `currval` forwards only the last.
     private static final int FORWARDED_MAX = 32;
 
-    /// Later values are not recorded, and leave a gap if their statement runs again.
+    /// The most ranges in a journal. Later values are not recorded, and leave a gap if their statement runs again.
     private static final int JOURNAL_MAX = 4_096;
 
     private final Sequences sequences;
@@ -195,7 +195,7 @@ public final class SessionSequences {
         } finally {
             journal = outer;
             if (outer != null && outer.size() < JOURNAL_MAX) {
-                outer.addAll(drawn);
+                drawn.forEach(values -> append(outer, schema.sequence(values.oid()), values));
             }
         }
     }
@@ -207,13 +207,22 @@ public final class SessionSequences {
     }
 
     private static void append(List<Values> values, SequenceDescriptor sequence, long value) {
-        Values last = values.isEmpty() ? null : values.getLast();
-        if (last != null
-                && last.oid() == sequence.oid()
-                && last.first() + last.count() * sequence.increment() == value) {
-            values.set(values.size() - 1, new Values(last.oid(), last.first(), last.count() + 1));
+        append(values, sequence, new Values(sequence.oid(), value, 1));
+    }
+
+    /// Extends the sequence's last range if it can, so that a loop needs one entry for each sequence.
+    ///
+    /// @param sequence null if the statement itself has created it
+    private static void append(List<Values> values, @Nullable SequenceDescriptor sequence, Values next) {
+        int index = values.size() - 1;
+        while (index >= 0 && values.get(index).oid() != next.oid()) {
+            index--;
+        }
+        Values last = index < 0 ? null : values.get(index);
+        if (last != null && sequence != null && last.first() + last.count() * sequence.increment() == next.first()) {
+            values.set(index, new Values(last.oid(), last.first(), last.count() + next.count()));
         } else {
-            values.add(new Values(sequence.oid(), value, 1));
+            values.add(next);
         }
     }
 

@@ -392,6 +392,34 @@ class RoutineRunsTest {
         assertThat(returned()).isZero();
     }
 
+    @Test
+    void aLongRunThatComesBackLeavesNoGapInItsSequences() {
+        owner.run("CREATE SEQUENCE one");
+        owner.run("CREATE SEQUENCE two");
+        client.run(block(BUMP_30 + "FOR i IN 1..2100 LOOP PERFORM nextval('one'), nextval('two'); END LOOP; PERFORM pg_backend_pid();"));
+
+        assertThat(returned()).isOne();
+        assertThat(client.run("SELECT currval('one'), currval('two')")).isEqualTo("2100 2100");
+    }
+
+    /// The leaf ends just before its first heartbeat, and its locks have three seconds to live.
+    @Test
+    void adoptingALeafDoesNotPostponeTheFirstHeartbeat() {
+        Promise<String> result = startBlocked(true, BUMP_30);
+        world.runFor(Duration.ofMillis(850));
+        other.run("COMMIT");
+        assertThat(await(result)).isEmpty();
+        world.runFor(Duration.ofMillis(750));
+        world.network().cut(gateway, leader);
+        world.runFor(Duration.ofMillis(1_700));
+        String rival = tryLock(1);
+        world.network().heal();
+        world.runFor(Duration.ofSeconds(3));
+
+        assertThat(rival).isEqualTo("55P03");
+        assertThat(returned()).isZero();
+    }
+
     /// Starts code that waits for row 20, which `other` holds.
     private Promise<String> startBlocked(boolean isInBlock, String code) {
         other.run("BEGIN");
