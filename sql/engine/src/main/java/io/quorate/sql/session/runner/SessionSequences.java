@@ -213,13 +213,16 @@ public final class SessionSequences {
     /// Extends the sequence's last range if it can, so that a loop needs one entry for each sequence.
     ///
     /// @param sequence null if the statement itself has created it
-    private static void append(List<Values> values, @Nullable SequenceDescriptor sequence, Values next) {
+    private static void append(
+            List<Values> values, @Nullable SequenceDescriptor sequence, Values next) {
         int index = values.size() - 1;
         while (index >= 0 && values.get(index).oid() != next.oid()) {
             index--;
         }
         Values last = index < 0 ? null : values.get(index);
-        if (last != null && sequence != null && last.first() + last.count() * sequence.increment() == next.first()) {
+        if (last != null
+                && sequence != null
+                && last.first() + last.count() * sequence.increment() == next.first()) {
             values.set(index, new Values(last.oid(), last.first(), last.count() + next.count()));
         } else {
             values.add(next);

@@ -396,7 +396,10 @@ class RoutineRunsTest {
     void aLongRunThatComesBackLeavesNoGapInItsSequences() {
         owner.run("CREATE SEQUENCE one");
         owner.run("CREATE SEQUENCE two");
-        client.run(block(BUMP_30 + "FOR i IN 1..2100 LOOP PERFORM nextval('one'), nextval('two'); END LOOP; PERFORM pg_backend_pid();"));
+        client.run(
+                block(
+                        BUMP_30
+                                + "FOR i IN 1..2100 LOOP PERFORM nextval('one'), nextval('two'); END LOOP; PERFORM pg_backend_pid();"));
 
         assertThat(returned()).isOne();
         assertThat(client.run("SELECT currval('one'), currval('two')")).isEqualTo("2100 2100");

@@ -357,16 +357,22 @@ final class Features {
             g.define("CREATE INDEX ON tree (r)");
         }
         g.schema.tables().add("tree");
-        g.schema.inserts().add("INSERT INTO tree SELECT 10 * i, 10 * nullif(i / 2, 0), i, 0 FROM generate_series(1, 9) i");
+        g.schema
+                .inserts()
+                .add(
+                        "INSERT INTO tree SELECT 10 * i, 10 * nullif(i / 2, 0), i, 0 FROM generate_series(1, 9) i");
         g.rule("branch", "10", "10", "20", "30");
         g.rule("twig", "40", "60", "70", "80");
-        g.rule("query", "WITH RECURSIVE w AS (SELECT id FROM tree WHERE id = {branch} UNION SELECT c.id FROM w JOIN tree c ON c.r = w.id) SELECT id, (SELECT n FROM tree WHERE id = w.id) FROM w ORDER BY 1");
-        g.rule("write",
-            "DELETE FROM tree WHERE id = {branch}",
-            "DELETE FROM tree WHERE id = {branch}",
-            "INSERT INTO tree VALUES (100 + {new}, {twig}, 0, 0)",
-            "UPDATE tree SET n = n + 1 WHERE id = {twig}",
-            "UPDATE tree SET r = NULL WHERE id = {twig}");
+        g.rule(
+                "query",
+                "WITH RECURSIVE w AS (SELECT id FROM tree WHERE id = {branch} UNION SELECT c.id FROM w JOIN tree c ON c.r = w.id) SELECT id, (SELECT n FROM tree WHERE id = w.id) FROM w ORDER BY 1");
+        g.rule(
+                "write",
+                "DELETE FROM tree WHERE id = {branch}",
+                "DELETE FROM tree WHERE id = {branch}",
+                "INSERT INTO tree VALUES (100 + {new}, {twig}, 0, 0)",
+                "UPDATE tree SET n = n + 1 WHERE id = {twig}",
+                "UPDATE tree SET r = NULL WHERE id = {twig}");
     }
 
     private static void views(Grammar g) {
