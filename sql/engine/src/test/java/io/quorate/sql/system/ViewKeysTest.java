@@ -150,6 +150,28 @@ final class ViewKeysTest {
     }
 
     @Test
+    void aSubqueryFailsOnlyWhereTheFilterReachesIt() {
+        String query =
+                """
+                WITH failing AS MATERIALIZED (SELECT (1 / n)::oid FROM generate_series(0, 1) n)
+                SELECT count(*) FROM pg_class WHERE relname = '%s' AND oid = (%s)
+                """;
+        Map.of(
+                        "SELECT oid FROM pg_class",
+                        "21000",
+                        "SELECT 'missing'::text::regclass",
+                        "42P01",
+                        "TABLE failing",
+                        "22012")
+                .forEach((subquery, state) -> {
+                    assertThat(answer(session, query.formatted("nope", subquery)))
+                            .containsExactly("count", "0");
+                    assertThat(answer(session, query.formatted("t", subquery)).toString())
+                            .contains(state);
+                });
+    }
+
+    @Test
     void anOperandFailsOnlyWhereTheFilterReachesIt() {
         String query =
                 "SELECT (SELECT relname FROM pg_class WHERE n <> '%s' AND oid = n::regclass) FROM unnest('{t,missing}'::text[]) n";

@@ -181,15 +181,17 @@ public sealed interface PlanNode {
     }
 
     /// A join whose right side runs once for each batch of left rows, and returns only the matches of their keys.
-    /// INNER, LEFT, SEMI or ANTI. It keeps the order of the left side.
+    /// INNER, LEFT, SEMI or ANTI. It keeps the order of the left side, unless it has a `wholeView`.
     ///
     /// @param right reads the keys as [BatchKeys], and has no side effects
     /// @param leftKeys and `rightKeys` as in [HashJoin]
     /// @param residual over both rows; null for none
+    /// @param wholeView the scan within `right` that returns all rows of a system view if it is run without keys; null for none
     record BatchedJoin(
             JoinKind kind,
             PlanNode left,
             PlanNode right,
+            @Nullable PlanNode wholeView,
             List<Scalar> leftKeys,
             List<Scalar> rightKeys,
             List<SqlType> keyTypes,

@@ -19,7 +19,7 @@ public record ViewSearch(
         LIKE,
         /// The operand is a regular expression.
         REGEX,
-        /// The values are the first column of the [PlanNode.BatchKeys]. There is no operand.
+        /// The values are the first column of the [PlanNode.BatchKeys]. There is no operand. Without keys, the whole view is read.
         BATCH;
 
         public boolean isPattern() {

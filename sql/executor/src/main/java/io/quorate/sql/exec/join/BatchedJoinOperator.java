@@ -31,11 +31,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It never spills. A batch whose matches exceed the memory for them is repeated in smaller ones, and the matches of a
 /// single row are streamed.
+///
+/// A join with a system view differs, because searches compute their rows while the whole view is cached. Once it has many keys, or
+/// a batch does not fit, a [HashJoinOperator] joins the remaining left rows with the whole view.
 public final class BatchedJoinOperator implements Operator {
     private static final int FIRST_BATCH_ROWS = 256;
 
     /// Of the left rows of a batch.
     private static final long BATCH_BYTES_MAX = 1 << 20;
+
+    /// A system view is searched for this many keys, or for one in [#TABLES_PER_VIEW_KEY] tables if that is more.
+    private static final int VIEW_KEYS_MIN = 200;
+
+    private static final int TABLES_PER_VIEW_KEY = 16;
 
     private final PlanNode.BatchedJoin node;
     private final Frame frame;
@@ -54,6 +62,7 @@ public final class BatchedJoinOperator implements Operator {
     private long waitingBytes;
     private int batchRows = FIRST_BATCH_ROWS;
     private boolean leftDone;
+    private boolean reusesRows;
 
     /// 0 if unknown.
     private int expectedRows;
@@ -63,6 +72,12 @@ public final class BatchedJoinOperator implements Operator {
     private boolean matched;
     private @Nullable Frame invocation;
     private @Nullable Operator right;
+
+    /// The sum of the distinct keys of each batch.
+    private long keyCount;
+
+    /// Null until it takes over.
+    private @Nullable Operator hashJoin;
 
     /// @param key null if it has a NULL
     private record LeftRow(@Nullable Object[] row, @Nullable GroupKey key, long bytes) {}
@@ -90,6 +105,11 @@ public final class BatchedJoinOperator implements Operator {
     }
 
     @Override
+    public void reuseRows() {
+        reusesRows = true;
+    }
+
+    @Override
     public void open() {
         memory = frame.run().workspace().spillable();
         left.open();
@@ -97,13 +117,13 @@ public final class BatchedJoinOperator implements Operator {
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        while (current != null || advance()) {
+        while (hashJoin == null && (current != null || advance())) {
             @Nullable Object[] row = nextOf(Check.present(current, "a left row has its turn"));
             if (row != null) {
                 return row;
             }
         }
-        return null;
+        return hashJoin == null ? null : hashJoin.next();
     }
 
     /// The next result for a left row. Clears `current` when the row has no more.
@@ -139,13 +159,13 @@ public final class BatchedJoinOperator implements Operator {
         }
     }
 
-    /// Gives the next left row its turn; false if there is none.
+    /// Gives the next left row its turn; false if there is none, or if the hash join has taken over.
     private boolean advance() {
         held = Collections.emptyIterator();
         if (batched == 0) {
             nextBatch();
         }
-        LeftRow next = waiting.poll();
+        LeftRow next = hashJoin == null ? waiting.poll() : null;
         if (next == null) {
             return false;
         }
@@ -169,11 +189,50 @@ public final class BatchedJoinOperator implements Operator {
         int count = Math.min(batchRows, waiting.size());
         while (count > 1 && !tryLoad(count)) {
             dropMatches();
+            if (node.wholeView() != null) {
+                openHashJoin(node.wholeView());
+                return;
+            }
             count = Math.max(1, count / 4);
             batchRows = count;
         }
         batched = count > 1 ? count : 0;
         batchRows = Math.min(PlanNode.BatchedJoin.BATCH_ROWS_MAX, 2 * batchRows);
+    }
+
+    private void openHashJoin(PlanNode wholeView) {
+        PlanNode.HashJoin join =
+                new PlanNode.HashJoin(
+                        node.kind(),
+                        node.left(),
+                        wholeView,
+                        node.leftKeys(),
+                        node.rightKeys(),
+                        node.keyTypes(),
+                        node.residual(),
+                        waiting.getFirst().row().length,
+                        node.rightWidth(),
+                        node.rows());
+        hashJoin =
+                new HashJoinOperator(
+                        join,
+                        new RemainingLeftRows(),
+                        beginRound(List.of()).operator(wholeView),
+                        frame);
+        if (reusesRows) {
+            hashJoin.reuseRows();
+        }
+        hashJoin.open();
+    }
+
+    private long viewKeysMax() {
+        int tables =
+                Check.present(frame.context().system(), "a session reads the view")
+                        .schema()
+                        .objects()
+                        .tables()
+                        .size();
+        return Math.max(VIEW_KEYS_MIN, tables / TABLES_PER_VIEW_KEY);
     }
 
     private void readLeft() {
@@ -193,7 +252,7 @@ public final class BatchedJoinOperator implements Operator {
         }
     }
 
-    /// Reads the matches of the first waiting rows; false if there is no memory for them.
+    /// Reads the matches of the first waiting rows; false if there is no memory for them, or too many keys to search a view for.
     private boolean tryLoad(int count) {
         waiting.stream()
                 .limit(count)
@@ -202,6 +261,10 @@ public final class BatchedJoinOperator implements Operator {
                 .forEach(key -> matches.putIfAbsent(key, new ArrayList<>()));
         if (matches.isEmpty()) {
             return true;
+        }
+        keyCount += matches.size();
+        if (node.wholeView() != null && keyCount > viewKeysMax()) {
+            return false;
         }
         Account account = Check.present(memory, "an operator is open");
         boolean firstSuffices = needsOneMatch && node.residual() == null;
@@ -240,16 +303,20 @@ public final class BatchedJoinOperator implements Operator {
 
     /// @param wantedRows 0 if unknown
     private Operator openRight(Collection<GroupKey> keys, int wantedRows) {
-        Frame round = frame.nextRound();
-        invocation = round;
-        round.put(Keys.class, new Keys(keys));
-        Operator opened = round.operator(node.right());
+        Operator opened = beginRound(keys).operator(node.right());
         right = opened;
         if (wantedRows > 0) {
             opened.expect(wantedRows);
         }
         opened.open();
         return opened;
+    }
+
+    private Frame beginRound(Collection<GroupKey> keys) {
+        Frame round = frame.nextRound();
+        invocation = round;
+        round.put(Keys.class, new Keys(keys));
+        return round;
     }
 
     private void closeRight() {
@@ -266,6 +333,9 @@ public final class BatchedJoinOperator implements Operator {
 
     @Override
     public void close() {
+        if (hashJoin != null) {
+            hashJoin.close();
+        }
         closeRight();
         left.close();
         waiting.clear();
@@ -273,6 +343,23 @@ public final class BatchedJoinOperator implements Operator {
         if (memory != null) {
             memory.close();
         }
+    }
+
+    /// The left rows that have not had their turn. The batched join opens and closes their source.
+    private final class RemainingLeftRows implements Operator {
+        @Override
+        public void open() {}
+
+        @Override
+        public @Nullable Object @Nullable [] next() {
+            if (!waiting.isEmpty()) {
+                return waiting.remove().row();
+            }
+            return leftDone ? null : left.next();
+        }
+
+        @Override
+        public void close() {}
     }
 
     /// Returns the keys of the running batch.

@@ -33,7 +33,19 @@ public final class HashJoinOperator extends JoinOperator {
     private int last;
 
     public HashJoinOperator(PlanNode.HashJoin node, Frame frame) {
-        super(node, node.kind(), node.residual(), node.leftWidth(), node.rightWidth(), frame);
+        this(node, frame.operator(node.left()), frame.operator(node.right()), frame);
+    }
+
+    HashJoinOperator(PlanNode.HashJoin node, Operator left, Operator right, Frame frame) {
+        super(
+                node,
+                left,
+                right,
+                node.kind(),
+                node.residual(),
+                node.leftWidth(),
+                node.rightWidth(),
+                frame);
         this.node = node;
         this.leftKeys = frame.evaluators(node.leftKeys());
         this.rightKeys = frame.evaluators(node.rightKeys());

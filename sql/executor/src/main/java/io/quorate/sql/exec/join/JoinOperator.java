@@ -98,6 +98,8 @@ abstract class JoinOperator implements Operator {
 
     JoinOperator(
             PlanNode node,
+            Operator left,
+            Operator right,
             JoinKind kind,
             @Nullable Scalar condition,
             int leftWidth,
@@ -105,8 +107,8 @@ abstract class JoinOperator implements Operator {
             Frame frame) {
         this.node = node;
         this.kind = kind;
-        this.left = frame.operator(node.inputs().get(0));
-        this.right = frame.operator(node.inputs().get(1));
+        this.left = left;
+        this.right = right;
         this.condition = frame.optionalEvaluator(condition);
         this.leftWidth = leftWidth;
         this.rightWidth = rightWidth;

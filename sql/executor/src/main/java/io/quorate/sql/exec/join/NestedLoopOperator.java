@@ -7,7 +7,15 @@ import org.jspecify.annotations.Nullable;
 /// Looks at every pair of rows.
 public final class NestedLoopOperator extends JoinOperator {
     public NestedLoopOperator(PlanNode.NestedLoop node, Frame frame) {
-        super(node, node.kind(), node.condition(), node.leftWidth(), node.rightWidth(), frame);
+        super(
+                node,
+                frame.operator(node.left()),
+                frame.operator(node.right()),
+                node.kind(),
+                node.condition(),
+                node.leftWidth(),
+                node.rightWidth(),
+                frame);
     }
 
     @Override

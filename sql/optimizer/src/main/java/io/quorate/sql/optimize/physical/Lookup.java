@@ -14,6 +14,11 @@ sealed interface Lookup permits IndexLookup, SubtreeLookup, ViewLookup {
     /// The logical nodes that it reads for so many outer rows: none or one.
     List<RelNode> inputs(double outerRows);
 
+    /// Whether the join returns its rows in the order of the outer side.
+    default boolean keepsOrder() {
+        return true;
+    }
+
     /// Its own cost, without that of its inputs.
     Cost cost(double outerRows);
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
-/// Looks up the matches of each outer row in an index or a subtree. It keeps the order of the outer side.
+/// Looks up the matches of each outer row in an index, a subtree or a system view.
 record LookupJoin(JoinSides sides, Lookup lookup) implements PhysicalOperator {
     static List<LookupJoin> all(JoinSides sides, Lookups lookups) {
         if (sides.kind() == JoinKind.RIGHT || sides.kind() == JoinKind.FULL) {
@@ -40,7 +40,7 @@ record LookupJoin(JoinSides sides, Lookup lookup) implements PhysicalOperator {
     @Override
     public @Nullable List<Requirement> requirements(Requirement required) {
         Requirement outer = sides.ofOuter(required);
-        if (outer == null) {
+        if (outer == null || (outer.isOrdered() && !lookup.keepsOrder())) {
             return null;
         }
         return lookup.inputs(sides.outerRows(required)).isEmpty()

@@ -165,6 +165,7 @@ final class SubtreeLookup implements Lookup {
                 kind,
                 outer,
                 builder.inOrder(inputs.getFirst()),
+                null,
                 builder.compileAll(
                         keys.stream().map(key -> Exprs.replaceColumns(key.outer(), both)).toList()),
                 builder.compileAll(

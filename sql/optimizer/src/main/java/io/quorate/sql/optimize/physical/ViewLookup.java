@@ -90,6 +90,12 @@ record ViewLookup(
         return List.of();
     }
 
+    /// With many outer rows it becomes a hash join, which may spill.
+    @Override
+    public boolean keepsOrder() {
+        return false;
+    }
+
     @Override
     public Cost cost(double outerRows) {
         return CostModel.viewSearch(outerRows).plus(CostModel.batchedJoin(outerRows, outerRows));
@@ -115,10 +121,12 @@ record ViewLookup(
                         equalities.stream()
                                 .map(each -> Exprs.shift(each.inner(), -outerWidth))
                                 .toList());
+        PlanNode found = inner.buildForBatch(key, builder);
         return new PlanNode.BatchedJoin(
                 kind,
                 outer,
-                matches(innerKeys, outer.rows(), builder),
+                matches(found, innerKeys, outer.rows(), builder),
+                found,
                 builder.compileAll(
                         equalities.stream()
                                 .map(each -> Exprs.replaceColumns(each.outer(), both))
@@ -132,8 +140,8 @@ record ViewLookup(
     }
 
     /// The rows of the view that match a key of the batch. The search applies the first equality, and a semi-join the others.
-    private PlanNode matches(List<Scalar> innerKeys, double outerRows, PlanBuilder builder) {
-        PlanNode found = inner.buildForBatch(key, builder);
+    private PlanNode matches(
+            PlanNode found, List<Scalar> innerKeys, double outerRows, PlanBuilder builder) {
         if (equalities.size() == 1) {
             return found;
         }
