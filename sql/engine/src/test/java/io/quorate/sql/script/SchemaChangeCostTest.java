@@ -43,14 +43,15 @@ final class SchemaChangeCostTest {
                     "CREATE TYPE mood AS ENUM ('ok')",
                     "DROP TYPE mood");
 
+    /// Has no search keys, so it needs the rows of all tables. `TableQueryCostTest` covers queries with keys.
     private static final String CATALOG_QUERY =
             """
-            SELECT count(*) FROM pg_attribute WHERE attrelid = 't7'::regclass;
-            SELECT count(*) FROM pg_class WHERE oid = 't7'::regclass;
-            SELECT count(*) FROM pg_index WHERE indrelid = 't7'::regclass;
-            SELECT count(*) FROM pg_constraint WHERE conrelid = 't7'::regclass;
-            SELECT count(*) FROM pg_attrdef WHERE adrelid = 't7'::regclass;
-            SELECT count(*) FROM pg_type WHERE typname = 't7'\
+            SELECT 1 FROM pg_attribute LIMIT 1;
+            SELECT 1 FROM pg_class LIMIT 1;
+            SELECT 1 FROM pg_index LIMIT 1;
+            SELECT 1 FROM pg_constraint LIMIT 1;
+            SELECT 1 FROM pg_attrdef LIMIT 1;
+            SELECT 1 FROM pg_type LIMIT 1\
             """;
 
     private final LoneNode node = new LoneNode();
