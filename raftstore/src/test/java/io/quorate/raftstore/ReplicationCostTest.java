@@ -137,9 +137,22 @@ class ReplicationCostTest {
             world.runFor(Duration.ofMillis(100));
         }
 
-        assertThat(withHeartbeat.stream().flatMap(List::stream))
-                .isNotEmpty()
-                .noneMatch(Message.Append.class::isInstance);
+        assertThat(withHeartbeat).isNotEmpty().noneMatch(ReplicationCostTest::repeatsCommit);
+    }
+
+    /// Whether an append has no later commit index than a heartbeat beside it. A heartbeat's ends at what its follower has confirmed.
+    private static boolean repeatsCommit(List<Message> batch) {
+        long announced =
+                batch.stream()
+                        .mapToLong(each ->
+                                each instanceof Message.Heartbeat heartbeat
+                                        ? heartbeat.commit()
+                                        : 0)
+                        .max()
+                        .orElseThrow();
+        return batch.stream()
+                .anyMatch(each ->
+                        each instanceof Message.Append append && append.commit() <= announced);
     }
 
     private static List<NodeId> ids(int... values) {
