@@ -56,10 +56,15 @@ public record RegionCall(
     /// The call as it would be if the prewrite's coordinator had drawn the timestamp.
     public RegionCall withDrawn(Timestamp fresh) {
         Prewrite prewrite = (Prewrite) request;
-        return new RegionCall(
+        return with(
                 withForUpdate(prewrite, Timestamp.max(fresh, prewrite.forUpdate())),
                 readsNewest,
                 false);
+    }
+
+    /// A copy that keeps the added fields.
+    RegionCall with(RegionRequest other, boolean newest, boolean draws) {
+        return new RegionCall(other, newest, draws, readsReceipt, skipsLocked, renewsWait);
     }
 
     static Prewrite withForUpdate(Prewrite request, Timestamp forUpdate) {

@@ -35,21 +35,20 @@ public final class RegionCallCodec {
 
     private static RegionCall pack(RegionCall call) {
         if (call.readsNewest() && call.request() instanceof Get get) {
-            return new RegionCall(withRead(get, set(get.read())), false, false);
+            return call.with(withRead(get, set(get.read())), false, false);
         }
         if (call.drawsTimestamp() && call.request() instanceof Prewrite write) {
-            return new RegionCall(
-                    RegionCall.withForUpdate(write, set(write.forUpdate())), false, false);
+            return call.with(RegionCall.withForUpdate(write, set(write.forUpdate())), false, false);
         }
         return call;
     }
 
     private static RegionCall unpack(RegionCall call) {
         if (call.request() instanceof Get get && isSet(get.read())) {
-            return new RegionCall(withRead(get, clear(get.read())), true, false);
+            return call.with(withRead(get, clear(get.read())), true, false);
         }
         if (call.request() instanceof Prewrite write && isSet(write.forUpdate())) {
-            return new RegionCall(
+            return call.with(
                     RegionCall.withForUpdate(write, clear(write.forUpdate())), false, true);
         }
         return call;

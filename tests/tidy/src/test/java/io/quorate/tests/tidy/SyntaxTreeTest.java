@@ -48,6 +48,7 @@ class SyntaxTreeTest {
                             "a function in FROM is always lateral"),
                     entry("TableExpression.TableSample", REFUSED),
                     entry("TransactionStatement.TwoPhase", REFUSED),
+                    entry("Trees.Members", "a cache of accessors, and no part of a tree"),
                     entry("UtilityStatement.CopyEnd.File", REFUSED),
                     entry("UtilityStatement.CopyEnd.Program", REFUSED),
                     entry(
