@@ -13,6 +13,8 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
+import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.testing.RegionCluster;
@@ -49,6 +51,9 @@ class NodeCommitTest {
     void aCommitTakesOneCallOneLogWriteAndOneBatchPerApplier(
             int loops, int appliers, boolean isRemote) {
         try (OneLeader cluster = new OneLeader(1, loops, appliers, isRemote)) {
+            // A reply that crosses the entries causes a second append, so they would commit in two
+            // rounds.
+            cluster.world.network().loseMessages(NodeCommitTest::onlyAnswersHeartbeats);
             for (int regions : new int[] {1, 4, 10}) {
                 for (int i = 0; i < 3; i++) {
                     String row = regions + "-" + i;
@@ -56,6 +61,15 @@ class NodeCommitTest {
                 }
             }
         }
+    }
+
+    private static boolean onlyAnswersHeartbeats(Object sent) {
+        return sent instanceof RaftBatch batch
+                && batch.groups().stream()
+                        .flatMap(group -> group.messages().stream())
+                        .allMatch(each ->
+                                each instanceof Message.HeartbeatReply
+                                        || each instanceof Message.LeaseReply);
     }
 
     private static void countCommit(
