@@ -17,6 +17,9 @@ import org.junit.jupiter.api.Test;
 
 /// The rows of system views are narrowed by conditions, and count against a limit.
 class SystemViewMemoryTest {
+    /// Fixed, because `max_connections` follows it, and the limit that the JVM reports can change after a collection.
+    private static final long HEAP_BYTES = 2L << 30;
+
     private static final String CACHED =
             "SELECT value FROM quorate_internal.metrics WHERE name = 'quorate_sql_system_view_cache_bytes'";
 
@@ -125,7 +128,7 @@ class SystemViewMemoryTest {
     private static Session sessionWith(long queryBytes) {
         Session session =
                 new LoneNode(
-                                new NodeMemory(queryBytes, 64 << 20, HeapBudget.ofThisProcess()),
+                                new NodeMemory(queryBytes, 64 << 20, new HeapBudget(HEAP_BYTES)),
                                 new MemoryDisk())
                         .engine()
                         .open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
