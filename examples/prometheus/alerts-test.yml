@@ -96,3 +96,14 @@ tests:
         exp_samples:
           - {labels: '{alertname="QuorateSubscriptionBehind"}', value: 1}
           - {labels: '{alertname="QuorateSubscriptionFailing"}', value: 1}
+
+  - name: a standby has no lag but misses a table
+    interval: 1m
+    input_series:
+      - {series: 'quorate_sql_subscription_lag_seconds{job="quorate"}', values: 0x15}
+      - {series: 'quorate_sql_subscriptions_incomplete{job="quorate"}', values: 1x15}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{alertname="QuorateSubscriptionIncomplete"}', value: 1}

@@ -220,3 +220,10 @@ groups:
         annotations:
           summary: "An error has stopped a subscription"
           description: "The log and the view of subscriptions have the error. Remove its cause, or skip the transaction."
+      - alert: QuorateSubscriptionIncomplete
+        expr: max by (job) (quorate_sql_subscriptions_incomplete) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "A subscription or standby does not follow a table or a schema change"
+          description: "The view of subscriptions names it. Make the same change here, then refresh the subscription or repeat quorate standby create."

@@ -5,42 +5,26 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.internal.replication.ConnectionString;
+import io.quorate.sql.internal.replication.DefaultTimeZone;
+import io.quorate.sql.internal.replication.DriverOptions;
 import io.quorate.sql.internal.replication.Publisher;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 
-/// Opens a [JdbcPublisher]. Only the listed options of a connection string become properties of the driver, since others load
-/// classes or write files.
+/// Opens a [JdbcPublisher].
 public record JdbcConnector(Env env) implements Publisher.Connector {
-    private static final Map<String, String> PROPERTIES =
-            Map.of(
-                    "user",
-                    "user",
-                    "password",
-                    "password",
-                    "application_name",
-                    "ApplicationName",
-                    "connect_timeout",
-                    "connectTimeout",
-                    "channel_binding",
-                    "channelBinding",
-                    "sslmode",
-                    "sslmode",
-                    "sslrootcert",
-                    "sslrootcert",
-                    "sslcert",
-                    "sslcert",
-                    "sslkey",
-                    "sslkey",
-                    "sslpassword",
-                    "sslpassword");
+    private static final Pattern TIME_ZONE =
+            Pattern.compile("(?i).*(?:-c\\s*|--)timezone=(\\S+).*");
 
     /// Settings that `options` may override. Without `row_security`, a policy would silently shorten the copy. PostgreSQL
     /// overestimates the query for the published tables, and would compile it for much longer than it runs.
@@ -53,30 +37,48 @@ public record JdbcConnector(Env env) implements Publisher.Connector {
 
     @Override
     public Publisher connect(ConnectionString target, String application, boolean replicates) {
-        Properties properties = propertiesOf(target.options(), application, replicates);
-        String database = target.options().getOrDefault("dbname", properties.getProperty("user"));
-        String url =
-                "jdbc:postgresql://"
-                        + String.join(",", target.addresses())
-                        + "/"
-                        + URLEncoder.encode(database, StandardCharsets.UTF_8);
+        Properties properties = propertiesOf(target, application, replicates);
+        String url = DriverOptions.url(target);
         Promise<JdbcPublisher> opened = new Promise<>();
         if (!Cancellation.seeThrough(
-                env, "publisher-connect", () -> opened.complete(open(url, properties)))) {
+                env,
+                "publisher-connect",
+                () -> opened.complete(open(url, properties, target.options())))) {
             opened.whenDone(JdbcPublisher::close);
             throw Cancellation.error();
         }
         JdbcPublisher publisher = opened.await();
         env.tasks().start("publisher-cancel", Cancellation.shared(env, publisher::abortOnCancel));
+        try {
+            publisher.query(
+                    "SET TimeZone = '" + timeZoneOf(publisher, target).replace("'", "''") + "'");
+        } catch (QuorateException error) {
+            publisher.close();
+            throw error;
+        }
         return publisher;
     }
 
-    private JdbcPublisher open(String url, Properties properties) {
+    /// The zone in which the publisher would write times for PostgreSQL's subscriber. The driver has replaced it.
+    private static String timeZoneOf(Publisher publisher, ConnectionString target) {
+        Matcher option = TIME_ZONE.matcher(target.options().getOrDefault("options", ""));
+        if (option.matches()) {
+            return option.group(1);
+        }
+        List<List<@Nullable String>> rows = publisher.query(DefaultTimeZone.OF_DATABASE);
+        if (rows.isEmpty()) {
+            boolean readsFiles = !publisher.query(DefaultTimeZone.READS_FILES).isEmpty();
+            rows = publisher.query(readsFiles ? DefaultTimeZone.OF_FILES : DefaultTimeZone.OF_LOG);
+        }
+        return Check.present(rows.getFirst().getFirst(), "a setting has a value");
+    }
+
+    private JdbcPublisher open(String url, Properties properties, Map<String, String> options) {
         try {
             Connection connection =
                     Check.present(new Driver().connect(url, properties), "the URL is the driver's");
             try {
-                return new JdbcPublisher(connection, env.clock());
+                return new JdbcPublisher(connection, env.clock(), options);
             } catch (SQLException | IOException | ReflectiveOperationException failure) {
                 connection.close();
                 throw new SQLException(failure);
@@ -88,30 +90,15 @@ public record JdbcConnector(Env env) implements Publisher.Connector {
     }
 
     private static Properties propertiesOf(
-            Map<String, String> options, String application, boolean replicates) {
-        Properties properties = new Properties();
-        properties.setProperty("user", System.getProperty("user.name"));
-        properties.setProperty("ApplicationName", application);
-        PROPERTIES.forEach((option, property) -> {
-            if (options.containsKey(option)) {
-                properties.setProperty(property, options.get(option));
-            }
-        });
+            ConnectionString target, String application, boolean replicates) {
+        Map<String, String> options = target.options();
+        Properties properties = DriverOptions.properties(target);
+        properties.putIfAbsent("ApplicationName", application);
         // This one bounds the login, and is lifted afterwards.
         properties.setProperty("socketTimeout", options.getOrDefault("connect_timeout", "10"));
         properties.setProperty("options", DEFAULTS + options.getOrDefault("options", "") + FORMATS);
-        properties.setProperty(
-                "targetServerType",
-                switch (options.getOrDefault("target_session_attrs", "any")) {
-                    case "read-write", "primary" -> "primary";
-                    case "read-only", "standby" -> "secondary";
-                    case "prefer-standby" -> "preferSecondary";
-                    default -> "any";
-                });
         properties.setProperty("assumeMinServerVersion", "15");
         properties.setProperty("preferQueryMode", "simple");
-        properties.setProperty("gssEncMode", "disable");
-        properties.setProperty("tcpKeepAlive", "true");
         properties.setProperty("maxResultBuffer", "10p");
         if (replicates) {
             properties.setProperty("replication", "database");

@@ -18,6 +18,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -40,6 +41,8 @@ final class JdbcPublisher implements Publisher {
     private static final Logger log = LoggerFactory.getLogger(JdbcPublisher.class);
     private static final int BATCH_BYTES = 64 << 10;
     private static final int KEEPALIVE_SECONDS = 6;
+    private static final int KEEPALIVE_PROBES = 9;
+    private static final int KEEPALIVE_PROBES_MAX = 127;
 
     /// The longest wait in the middle of a streamed message.
     private static final int STREAM_TIMEOUT_MILLIS = 60_000;
@@ -54,7 +57,7 @@ final class JdbcPublisher implements Publisher {
     }
 
     /// Inserts [BoundedMessages] between the socket and the driver, which has no public way to do so above TLS.
-    JdbcPublisher(Connection opened, Clock clock)
+    JdbcPublisher(Connection opened, Clock clock, Map<String, String> options)
             throws SQLException, IOException, ReflectiveOperationException {
         this.clock = clock;
         connection = opened.unwrap(BaseConnection.class);
@@ -68,9 +71,30 @@ final class JdbcPublisher implements Publisher {
         // A copy or a new slot may be silent for long, so TCP has to detect a lost server.
         connection.setNetworkTimeout(Runnable::run, 0);
         if (socket.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
-            socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
-            socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_SECONDS);
+            setKeepalives(socket, options);
         }
+    }
+
+    /// Java cannot set `tcp_user_timeout`, so that decides the number of probes, as it does in Linux.
+    private static void setKeepalives(Socket socket, Map<String, String> options)
+            throws IOException {
+        int idle = number(options, "keepalives_idle", KEEPALIVE_SECONDS);
+        int interval = number(options, "keepalives_interval", KEEPALIVE_SECONDS);
+        int timeoutMillis = number(options, "tcp_user_timeout", 0);
+        int probes =
+                timeoutMillis == 0
+                        ? number(options, "keepalives_count", KEEPALIVE_PROBES)
+                        : Math.ceilDiv(timeoutMillis / 1_000 - idle, interval);
+        socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, idle);
+        socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, interval);
+        socket.setOption(
+                ExtendedSocketOptions.TCP_KEEPCOUNT, Math.clamp(probes, 1, KEEPALIVE_PROBES_MAX));
+    }
+
+    /// As in libpq, 0 selects the default.
+    private static int number(Map<String, String> options, String name, int byDefault) {
+        int given = Integer.parseInt(options.getOrDefault(name, "0"));
+        return given == 0 ? byDefault : given;
     }
 
     private static Field field(Class<?> type, String name) throws NoSuchFieldException {

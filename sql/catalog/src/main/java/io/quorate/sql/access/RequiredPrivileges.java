@@ -132,6 +132,15 @@ public final class RequiredPrivileges {
         passed = new Passed(new WeakReference<>(invoker.schema()), invoker.oid());
     }
 
+    /// Throws INSUFFICIENT_PRIVILEGE unless the role may execute the statement's routines.
+    public void checkCalls(Principal invoker) {
+        for (Need need : needs) {
+            if (need.right() == Right.EXECUTE && !need.isMetBy(invoker)) {
+                throw need.object().denied();
+            }
+        }
+    }
+
     /// The numbers of a relation's columns that the statement itself reads or writes.
     public IntStream columnsOf(long relation) {
         return needs.stream()

@@ -19,6 +19,12 @@ import java.util.Objects;
 public final class LargeObjectData {
     private static final int PAGE_BYTES = 2_048;
 
+    /// The limit of a result row.
+    private static final int READ_BYTES_MAX = 256 << 20;
+
+    /// The result, and the buffer that grew while it was read.
+    private static final int READ_COPIES = 3;
+
     public static final long BYTES_MAX = (long) Integer.MAX_VALUE * PAGE_BYTES;
 
     private final InternalTransaction transaction;
@@ -77,7 +83,7 @@ public final class LargeObjectData {
                 long from = position + out.length();
                 long to = Math.min(end, page.end());
                 if (from < to) {
-                    ValueSize.check(to - position);
+                    requireRoom(to - position);
                     long stored = Math.clamp(page.start(), from, to);
                     out.putRaw(new byte[(int) (stored - from)]);
                     if (stored < to) {
@@ -91,6 +97,16 @@ public final class LargeObjectData {
             }
         }
         return out.intoSlice();
+    }
+
+    private static void requireRoom(long bytes) {
+        if (bytes > READ_BYTES_MAX) {
+            throw new QuorateException(
+                            ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+                            "large object read request is too large")
+                    .withDetail("One read returns at most " + READ_BYTES_MAX + " bytes.");
+        }
+        ValueSize.count(READ_COPIES * bytes);
     }
 
     public void write(long position, ByteSlice bytes) {

@@ -19,11 +19,15 @@ public final class IndexTerms {
     public static final int TERM_BYTES_MAX = 2_712;
     public static final int TERMS_MAX = 250_000;
 
+    /// With [IndexAttribute.LongTerms]. PostgreSQL limits the compressed size, and its default method compresses up to 87 times.
+    private static final int LONG_TERM_BYTES_MAX = 256 << 10;
+
     /// What a term and its entry take on the heap, besides their bytes.
     private static final long OVERHEAD_BYTES = 160;
 
     private final IndexDescriptor index;
     private final int referenceBytes;
+    private final int termBytesMax;
     private final List<ByteSlice> terms = new ArrayList<>();
     private long heapBytes;
 
@@ -31,6 +35,10 @@ public final class IndexTerms {
     IndexTerms(IndexDescriptor index, int referenceBytes) {
         this.index = index;
         this.referenceBytes = referenceBytes;
+        termBytesMax =
+                index.attribute(IndexAttribute.LongTerms.class) == null
+                        ? TERM_BYTES_MAX
+                        : LONG_TERM_BYTES_MAX;
     }
 
     /// One for each column; none for an ordered index.
@@ -61,11 +69,11 @@ public final class IndexTerms {
 
     void add(ByteSlice term) {
         Cancellation.step();
-        if (term.length() > TERM_BYTES_MAX) {
+        if (term.length() > termBytesMax) {
             throw new QuorateException(
                             ErrorCode.PROGRAM_LIMIT_EXCEEDED,
                             "index term size %d exceeds maximum %d for index \"%s\""
-                                    .formatted(term.length(), TERM_BYTES_MAX, index.name()))
+                                    .formatted(term.length(), termBytesMax, index.name()))
                     .withObject(objectOf(index));
         }
         terms.add(term);

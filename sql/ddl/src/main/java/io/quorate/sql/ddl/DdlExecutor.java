@@ -644,6 +644,16 @@ public final class DdlExecutor {
     }
 
     public void truncate(ObjectStatement.Truncate statement, DdlSession session) {
+        truncate(statement, true, session);
+    }
+
+    /// Ignores foreign keys, as a subscription does for every change.
+    public void truncateOnly(ObjectStatement.Truncate statement, DdlSession session) {
+        truncate(statement, false, session);
+    }
+
+    private void truncate(
+            ObjectStatement.Truncate statement, boolean followsKeys, DdlSession session) {
         statement.tables().forEach(each -> SharedPartitions.beforeChangeOf(each.name(), session));
         Map<Long, TableDescriptor> targets = new LinkedHashMap<>();
         for (TableExpression.TableReference reference : statement.tables()) {
@@ -658,7 +668,9 @@ public final class DdlExecutor {
             (reference.only() ? List.of(table) : Hierarchy.tree(table, session.changes().known()))
                     .forEach(each -> targets.put(each.oid(), each));
         }
-        addReferring(targets, statement.cascade(), session);
+        if (followsKeys) {
+            addReferring(targets, statement.cascade(), session);
+        }
         targets.values().forEach(target -> session.refusePending(target, "TRUNCATE TABLE"));
         SchemaTransaction changes = session.changes();
         changes.lock(

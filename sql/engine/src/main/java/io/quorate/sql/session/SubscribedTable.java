@@ -6,12 +6,13 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.internal.replication.MigrationNames;
 import java.util.List;
 
 /// The facts about a local table that decide how a subscription writes it. If DDL changes one, the transaction begins again.
 ///
 /// @param runsCode whether a write may fire a trigger, or check a constraint that sees other rows
-/// @param isCaptured whether a replication slot may pass its changes on
+/// @param isCaptured whether a replication slot may pass its changes on to a consumer that needs their order
 /// @param root the oid of the table at the top of its partitions, or its own
 public record SubscribedTable(
         long oid, long owner, boolean runsCode, boolean isCaptured, long root) {
@@ -27,8 +28,12 @@ public record SubscribedTable(
                                                 .anyMatch(SubscribedTable::fires)),
                 schema.replication().isCapturing()
                         && members.stream()
-                                .anyMatch(each ->
-                                        !schema.replication().routesOf(each, schema).isEmpty()),
+                                .flatMap(each ->
+                                        schema.replication().routesOf(each, schema).stream())
+                                .anyMatch(route ->
+                                        !route.publication()
+                                                .name()
+                                                .startsWith(MigrationNames.UNORDERED_PUBLICATION)),
                 Hierarchy.lineage(table, schema).getLast().oid());
     }
 

@@ -41,15 +41,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The session through which a subscription writes. For one thread, which closes it after an error.
 ///
 /// It logs in as the subscription's owner, a superuser, but no user's code runs with those rights: each table is written as its own
-/// owner, who cannot change the role or leave settings behind. Policies do not apply, nor do the settings of the database and role.
+/// owner, who cannot change the role or leave settings behind. Policies do not apply. Of the settings of the database and the role,
+/// only those apply that expressions depend on.
 public final class SubscriberSession implements AutoCloseable {
     private static final Map<String, String> SETTINGS =
             Map.of(
@@ -61,6 +64,11 @@ public final class SubscriberSession implements AutoCloseable {
                     "error",
                     "application_name",
                     "subscription");
+
+    /// The settings that are taken from the database and the role. An application's own have a dot.
+    private static final Pattern INHERITED =
+            Pattern.compile(
+                    "(?i)TimeZone|DateStyle|IntervalStyle|bytea_output|default_text_search_config|.*\\..*");
 
     private final Services services;
     private final SqlSession sql;
@@ -89,7 +97,12 @@ public final class SubscriberSession implements AutoCloseable {
         Promise<Boolean> closed = new Promise<>();
         sql =
                 new SqlSession(
-                        services, forwarding, login, false, SETTINGS, () -> closed.complete(true));
+                        services,
+                        forwarding,
+                        login,
+                        false,
+                        settingsOf(login, services),
+                        () -> closed.complete(true));
         session = sql.parts().session();
         runner = sql.parts().runner();
         listed.put(login.processId(), sql);
@@ -105,6 +118,17 @@ public final class SubscriberSession implements AutoCloseable {
                                         sql.abandon();
                                     }
                                 }));
+    }
+
+    private static Map<String, String> settingsOf(SessionLogin login, Services services) {
+        Map<String, String> settings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        settings.putAll(
+                services.schemas().catalog().schema(login.database()).database().settings());
+        settings.putAll(login.role().settingsIn(0));
+        settings.putAll(login.role().settingsIn(login.database()));
+        settings.keySet().removeIf(INHERITED.asMatchPredicate().negate());
+        settings.putAll(SETTINGS);
+        return settings;
     }
 
     public int processId() {
@@ -166,7 +190,7 @@ public final class SubscriberSession implements AutoCloseable {
                 });
     }
 
-    /// Binds as the superuser, whom no policy limits, and checks the privileges of the table's owner.
+    /// Binds as the superuser, whom no policy limits, and checks that the table's owner may call its routines.
     private CompiledPlan planInsert(
             TableDescriptor table, List<ColumnDescriptor> columns, Schema schema) {
         List<@Nullable SqlType> types = new ArrayList<>();
@@ -187,7 +211,7 @@ public final class SubscriberSession implements AutoCloseable {
                                                         insert,
                                                         schema,
                                                         DeclaredParameters.of(types)));
-        plan.privileges().check(session.principal());
+        plan.privileges().checkCalls(session.principal());
         return plan;
     }
 
@@ -219,7 +243,7 @@ public final class SubscriberSession implements AutoCloseable {
                                     triggerRole,
                                     () ->
                                             services.ddl()
-                                                    .truncate(
+                                                    .truncateOnly(
                                                             new ObjectStatement.Truncate(
                                                                     tables,
                                                                     restartsIdentity,

@@ -31,6 +31,7 @@ final class Applier {
     private final Receiver receiver;
     private final RetryPolicy policy;
     private final PendingChanges pending;
+    private final PublisherWatch watch;
 
     /// See [SubscriptionRows#tables].
     private final Map<Long, Long> copies;
@@ -39,6 +40,7 @@ final class Applier {
     private final Map<RemoteTable, SubscribedTable> targets = new HashMap<>();
 
     private @Nullable Schema resolvedIn;
+    private @Nullable List<String> storedUnfollowed;
     private long position;
     private long sourceMicros;
 
@@ -70,6 +72,7 @@ final class Applier {
         env = attempt.env();
         copies = attempt.call(SubscriptionRows::tables);
         pending = new PendingChanges(session);
+        watch = PublisherWatch.start(attempt);
     }
 
     /// Ends only by an error or a cancel.
@@ -192,14 +195,18 @@ final class Applier {
         pending.flush();
         long nowMicros = new SessionClock(env.clock()).nowMicros();
         long received = Math.max(position, receiver.received());
+        List<String> unfollowed = watch.unfollowed();
         session.commit(
                 attempt.subscription().oid(),
-                rows ->
-                        attempt.update(
-                                rows,
-                                stored ->
-                                        stored.advanced(
-                                                position, received, sourceMicros, nowMicros)));
+                rows -> {
+                    attempt.update(
+                            rows,
+                            stored -> stored.advanced(position, received, sourceMicros, nowMicros));
+                    if (unfollowed != null && !unfollowed.equals(storedUnfollowed)) {
+                        rows.setUnfollowed(unfollowed);
+                    }
+                });
+        storedUnfollowed = unfollowed;
         receiver.confirm(position);
         policy.committed();
         env.metrics()

@@ -103,7 +103,7 @@ final class Attempt implements Client {
         return Principal.of(schema(), owner).isSuperuser();
     }
 
-    private Schema schema() {
+    Schema schema() {
         return services.schemas().catalog().schema(database);
     }
 

@@ -27,19 +27,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 record InitialCopy(Attempt attempt, Job job) {
     private static final int CONNECTIONS = 4;
 
-    /// Each connection locks all tables of its snapshot, and the publisher has few locks.
-    private static final int TABLES_PER_SNAPSHOT = 200;
-
     private record Item(PublisherCommands.Table remote, long oid) {}
 
     void run(Schema schema) {
         List<Item> items = dueIn(schema);
         AtomicInteger done = new AtomicInteger();
         job.report("copying", 0, items.size());
-        for (int from = 0; from < items.size(); from += TABLES_PER_SNAPSHOT) {
-            copyAll(
-                    items.subList(from, Math.min(items.size(), from + TABLES_PER_SNAPSHOT)),
-                    () -> job.report("copying", done.incrementAndGet(), items.size()));
+        if (!items.isEmpty()) {
+            copyAll(items, () -> job.report("copying", done.incrementAndGet(), items.size()));
         }
     }
 
@@ -91,8 +86,7 @@ record InitialCopy(Attempt attempt, Job job) {
                                                         attempt.env().random().nextLong()));
                 while (readers.size() < Math.min(CONNECTIONS, items.size())) {
                     readers.add(attempt.connect(false));
-                    new PublisherCommands(readers.getLast())
-                            .importSnapshot(export, items.stream().map(Item::remote).toList());
+                    new PublisherCommands(readers.getLast()).importSnapshot(export);
                 }
             }
             Queue<Item> queue = new ConcurrentLinkedQueue<>(items);
@@ -118,6 +112,8 @@ record InitialCopy(Attempt attempt, Job job) {
     }
 
     private void copy(Item item, long position, Publisher reader, SubscriberSession session) {
+        PublisherCommands source = new PublisherCommands(reader);
+        source.lock(item.remote());
         session.begin(true);
         Schema schema = session.schema();
         TableDescriptor table = schema.table(item.oid());
@@ -132,6 +128,7 @@ record InitialCopy(Attempt attempt, Job job) {
                     SubscribedTable.of(table, schema),
                     columns,
                     reader.copy("COPY (" + query + ") TO STDOUT"));
+            source.unlock();
             session.commit(
                     attempt.subscription().oid(),
                     rows -> {

@@ -29,6 +29,7 @@ public final class Subscriptions implements JobSource {
     private long readNanos;
     private volatile long lagSeconds;
     private volatile long failing;
+    private volatile long incomplete;
 
     public interface Sessions {
         SubscriberSession open(RoleDescriptor role, long database, Client client);
@@ -39,6 +40,7 @@ public final class Subscriptions implements JobSource {
         this.sessions = sessions;
         services.env().metrics().gauge("quorate_sql_subscription_lag_seconds", () -> lagSeconds);
         services.env().metrics().gauge("quorate_sql_subscriptions_failing", () -> failing);
+        services.env().metrics().gauge("quorate_sql_subscriptions_incomplete", () -> incomplete);
     }
 
     @Override
@@ -59,6 +61,7 @@ public final class Subscriptions implements JobSource {
         long nowMicros = new SessionClock(services.env().clock()).nowMicros();
         long lagMicros = 0;
         long failures = 0;
+        long withGaps = 0;
         for (long database : catalog.scopes().keySet()) {
             for (Subscription each : Subscription.allIn(catalog.objects(database))) {
                 SubscriptionProgress progress =
@@ -70,6 +73,12 @@ public final class Subscriptions implements JobSource {
                 failures += progress != null && progress.failure() != null ? 1 : 0;
                 if (progress != null && each.isEnabled()) {
                     lagMicros = Math.max(lagMicros, progress.lagMicros(nowMicros));
+                    List<String> unfollowed =
+                            SubscriptionRows.call(
+                                    services.transactions(),
+                                    each.oid(),
+                                    SubscriptionRows::unfollowed);
+                    withGaps += unfollowed.isEmpty() ? 0 : 1;
                     JobSpec spec =
                             new JobSpec(
                                     JobSpec.Kind.SUBSCRIPTION,
@@ -85,6 +94,7 @@ public final class Subscriptions implements JobSource {
         due = found;
         lagSeconds = lagMicros / 1_000_000;
         failing = failures;
+        incomplete = withGaps;
     }
 
     private void run(JobSpec spec, long oid) {

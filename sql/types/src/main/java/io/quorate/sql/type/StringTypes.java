@@ -85,6 +85,13 @@ public final class StringTypes {
         return value.isEmpty() ? value : value.substring(0, value.offsetByCodePoints(0, 1));
     }
 
+    /// A `"char"` above 127 prints as three octal digits.
+    public static String formatChar(String value) {
+        return !value.isEmpty() && value.charAt(0) >= 0x80 && value.charAt(0) <= 0xff
+                ? "\\" + Integer.toOctalString(value.charAt(0))
+                : value;
+    }
+
     /// By code point, the order of UTF-8 bytes; `String.compareTo` differs above U+FFFF.
     public static int compare(String left, String right) {
         return compare(left, left.length(), right, right.length());

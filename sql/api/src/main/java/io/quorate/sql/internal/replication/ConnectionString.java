@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,6 +46,42 @@ public record ConnectionString(Map<String, String> options) {
                     Map.entry("sslkey", ANY),
                     Map.entry("sslpassword", ANY));
 
+    /// Likewise, those that need cluster version 5. Some take only the values that describe what the driver does anyway.
+    private static final Map<String, String> NEWER =
+            Map.ofEntries(
+                    Map.entry("hostaddr", "[\\p{XDigit}.:,]+"),
+                    Map.entry("keepalives", NUMBER),
+                    Map.entry("keepalives_idle", NUMBER),
+                    Map.entry("keepalives_interval", NUMBER),
+                    Map.entry("keepalives_count", NUMBER),
+                    Map.entry("tcp_user_timeout", "\\d{1,9}"),
+                    Map.entry("load_balance_hosts", "disable|random"),
+                    Map.entry("sslnegotiation", "postgres|direct"),
+                    Map.entry("sslsni", "1"),
+                    Map.entry("sslcompression", "0"),
+                    Map.entry("sslcertmode", "allow"),
+                    Map.entry("ssl_min_protocol_version", "TLSv1(\\.[12])?"),
+                    Map.entry("ssl_max_protocol_version", "TLSv1\\.3"),
+                    Map.entry("gssencmode", "disable|prefer"),
+                    Map.entry("gssdelegation", "0"),
+                    Map.entry("krbsrvname", "postgres"),
+                    // PostgreSQL's subscriber overrides these too.
+                    Map.entry("client_encoding", ANY),
+                    Map.entry("fallback_application_name", ANY),
+                    Map.entry("replication", ANY));
+
+    /// The other options of libpq. An error may name them, since they are no part of a password.
+    private static final Set<String> UNSUPPORTED =
+            Set.of(
+                    "passfile",
+                    "service",
+                    "sslcrl",
+                    "sslcrldir",
+                    "requirepeer",
+                    "requiressl",
+                    "require_auth",
+                    "gsslib");
+
     private static final Pattern PAIR =
             Pattern.compile(
                     "(?s)\\s*+(\\w++)\\s*+=\\s*+(?:'((?:[^'\\\\]++|\\\\.)*+)'|(?!')((?:[^\\s\\\\]++|\\\\.)*+))\\s*+");
@@ -62,16 +99,33 @@ public record ConnectionString(Map<String, String> options) {
         if (text.length() > LENGTH_MAX) {
             throw invalid("it is longer than " + LENGTH_MAX + " characters");
         }
-        Map<String, String> options =
-                text.matches("(?s)postgres(ql)?://.*") ? ofUri(text) : ofPairs(text);
+        Map<String, String> options = optionsIn(text);
         options.forEach(ConnectionString::check);
         options.values().removeIf(String::isEmpty);
+        if (options.containsKey("hostaddr")
+                && options.containsKey("host")
+                && "verify-full".equals(options.get("sslmode"))) {
+            throw invalid(
+                    "\"hostaddr\" is not supported together with \"host\" and sslmode=verify-full");
+        }
         return new ConnectionString(options);
+    }
+
+    /// Whether release 0.4.0 would refuse it.
+    public static boolean hasNewerOptions(String text) {
+        return optionsIn(text).keySet().stream().anyMatch(NEWER::containsKey);
+    }
+
+    private static Map<String, String> optionsIn(String text) {
+        return text.matches("(?s)postgres(ql)?://.*") ? ofUri(text) : ofPairs(text);
     }
 
     /// Each server as `host:port`, in the order in which they are tried.
     public List<String> addresses() {
-        List<String> hosts = List.of(options.getOrDefault("host", "").split(",", -1));
+        List<String> hosts =
+                List.of(
+                        options.getOrDefault("hostaddr", options.getOrDefault("host", ""))
+                                .split(",", -1));
         List<String> ports = List.of(options.getOrDefault("port", "").split(",", -1));
         if (hosts.contains("")) {
             throw invalid("a host is missing");
@@ -97,8 +151,16 @@ public record ConnectionString(Map<String, String> options) {
     /// The connection string without its passwords.
     @Override
     public String toString() {
+        return without(SECRETS);
+    }
+
+    public String withPasswords() {
+        return without(List.of());
+    }
+
+    private String without(List<String> omitted) {
         return options.entrySet().stream()
-                .filter(each -> !SECRETS.contains(each.getKey()))
+                .filter(each -> !omitted.contains(each.getKey()))
                 .map(each -> each.getKey() + "=" + quoted(each.getValue()))
                 .collect(Collectors.joining(" "));
     }
@@ -166,13 +228,14 @@ public record ConnectionString(Map<String, String> options) {
     }
 
     private static void check(String name, String value) {
-        String pattern = KNOWN.get(name);
+        String pattern = KNOWN.getOrDefault(name, NEWER.get(name));
         if (pattern == null) {
-            throw invalid("an option is not supported")
-                    .withHint(
-                            "The options are "
-                                    + String.join(", ", new TreeSet<>(KNOWN.keySet()))
-                                    + ".");
+            Set<String> supported = new TreeSet<>(KNOWN.keySet());
+            supported.addAll(NEWER.keySet());
+            throw invalid(
+                            (UNSUPPORTED.contains(name) ? "\"" + name + "\"" : "an option")
+                                    + " is not supported")
+                    .withHint("The options are " + String.join(", ", supported) + ".");
         }
         if (name.equals("host") && value.startsWith("/")) {
             throw invalid("Unix-domain sockets are not supported");

@@ -24,6 +24,21 @@ class ConnectionStringTest {
     }
 
     @Test
+    void optionsOfLibpqAreAcceptedOrNamed() {
+        String text =
+                "host=db hostaddr=127.0.0.1 keepalives=0 keepalives_idle=30 gssencmode=disable";
+        ConnectionString parsed = ConnectionString.parse(text);
+        assertThat(parsed.addresses()).containsExactly("127.0.0.1:5432");
+        assertThat(DriverOptions.properties(parsed)).containsEntry("tcpKeepAlive", "false");
+        assertThat(ConnectionString.hasNewerOptions(text)).isTrue();
+        assertThat(ConnectionString.hasNewerOptions("host=db sslmode=require")).isFalse();
+        assertThatThrownBy(() -> ConnectionString.parse(text + " sslcrl=f"))
+                .hasMessageContaining("\"sslcrl\"");
+        assertThatThrownBy(() -> ConnectionString.parse(text + " sslmode=verify-full"))
+                .hasMessageContaining("\"hostaddr\"");
+    }
+
+    @Test
     void badInputIsRefusedWithoutQuotingIt() {
         for (String text :
                 List.of(

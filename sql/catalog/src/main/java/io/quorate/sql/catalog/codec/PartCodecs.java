@@ -36,7 +36,8 @@ final class PartCodecs {
                             .with(3, IndexAttribute.IcuVersion.class)
                             .with(4, IndexAttribute.UnicodeClasses.class)
                             .with(5, IndexAttribute.HashSharded.class)
-                            .with(6, IndexAttribute.BtreeClasses.class));
+                            .with(6, IndexAttribute.BtreeClasses.class)
+                            .with(7, IndexAttribute.LongTerms.class));
 
     record QueryLayout(String sql, List<String> searchPath, List<StoredQuery.Source> sources) {}
 

@@ -42,6 +42,9 @@ public sealed interface IndexAttribute {
     /// attribute they have the ASCII classes of cluster version 3.
     record UnicodeClasses() implements IndexAttribute {}
 
+    /// The inverted index takes longer terms than cluster version 4 allows.
+    record LongTerms() implements IndexAttribute {}
+
     /// The index is hash-sharded: its keys begin with a bucket that is computed from their columns.
     record HashSharded(int buckets) implements IndexAttribute {}
 

@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
@@ -92,6 +93,10 @@ public final class CatalogVersions {
         required.addIf(table.rowsChangedIn() != 0, ClusterFeature.ROWS_CHANGED_WITH_SCHEMA);
         required.addIf(table.modifiersChecked(), ClusterFeature.CHECKED_MODIFIERS);
         required.addIf(table.isReference(), ClusterFeature.REFERENCE_TABLES);
+        required.addIf(
+                table.secondary().stream()
+                        .anyMatch(index -> index.attribute(IndexAttribute.LongTerms.class) != null),
+                ClusterFeature.LONG_TERMS);
         for (ColumnDescriptor column : table.columns()) {
             required.add(column.type());
             addConstants(column.defaultSql());

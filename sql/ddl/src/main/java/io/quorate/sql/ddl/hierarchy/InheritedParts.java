@@ -244,6 +244,7 @@ final class InheritedParts {
                 index.nullsNotDistinct(),
                 index.withHashBuckets(0).attributes().stream()
                         .filter(each -> !(each instanceof IndexAttribute.UnicodeClasses))
+                        .filter(each -> !(each instanceof IndexAttribute.LongTerms))
                         .map(IndexAttribute::withoutOptions)
                         .toList());
     }

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.internal.replication.Publisher;
+import io.quorate.sql.internal.replication.SchemaOutline;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.type.numeric.UnsignedText;
 import java.util.ArrayList;
@@ -171,33 +172,57 @@ public record PublisherCommands(Publisher publisher) {
         return new Export(lsn(row, 1), text(row, 2));
     }
 
-    /// Begins a transaction at a snapshot, and locks the tables: in PostgreSQL, one that is rewritten afterwards would look empty.
-    /// The timeout ends a wait behind DDL that itself waits for another connection of the copy.
-    public void importSnapshot(Export export, List<Table> tables) {
+    /// Begins a transaction at a snapshot.
+    public void importSnapshot(Export export) {
         publisher.query("BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY");
         publisher.query("SET TRANSACTION SNAPSHOT " + Identifiers.literal(export.snapshot()));
+        // This ends a wait behind DDL that itself waits for another connection of the copy.
         publisher.query("SET LOCAL lock_timeout = '10s'");
-        tables.forEach(table -> publisher.query(table.select(List.of()) + " LIMIT 0"));
-        String names =
-                tables.stream()
-                        .map(table ->
+        publisher.query("SAVEPOINT unlocked");
+    }
+
+    /// Locks a table until [#unlock]. Throws 40001 if it was rewritten or replaced after the snapshot, since in PostgreSQL it would
+    /// then look empty.
+    public void lock(Table table) {
+        publisher.query(table.select(List.of()) + " LIMIT 0");
+        if (publisher
+                .query("SELECT 1 FROM pg_proc WHERE proname = 'pg_relation_filenode'")
+                .isEmpty()) {
+            return;
+        }
+        // The cast and the functions read the newest catalog, and the query that of the snapshot.
+        String changed =
+                """
+                SELECT 1 WHERE NOT EXISTS (SELECT FROM pg_class WHERE oid = %1$s::regclass AND relname = %2$s)
+                    OR EXISTS (SELECT FROM pg_class WHERE relfilenode <> pg_relation_filenode(oid)
+                        AND oid IN (SELECT %1$s::regclass UNION SELECT relid FROM pg_partition_tree(%1$s)))
+                """
+                        .formatted(
                                 Identifiers.literal(
-                                                quoted(table.schema()) + "." + quoted(table.name()))
-                                        + "::regclass")
-                        .collect(Collectors.joining(", "));
-        // The function reads the newest catalog, and the query that of the snapshot.
-        if (!publisher
-                        .query("SELECT 1 FROM pg_proc WHERE proname = 'pg_relation_filenode'")
-                        .isEmpty()
-                && !publisher
-                        .query(
-                                "SELECT 1 FROM pg_class WHERE relfilenode <> pg_relation_filenode(oid) AND (oid IN (%1$s) OR pg_partition_root(oid) IN (%1$s))"
-                                        .formatted(names))
-                        .isEmpty()) {
+                                        quoted(table.schema()) + "." + quoted(table.name())),
+                                Identifiers.literal(table.name()));
+        if (!publisher.query(changed).isEmpty()) {
             throw new QuorateException(
                     ErrorCode.SERIALIZATION_FAILURE,
-                    "a published table was rewritten as its copy began");
+                    "a published table was rewritten before its copy began");
         }
+    }
+
+    /// Releases the table's lock, and keeps the snapshot.
+    public void unlock() {
+        publisher.query("ROLLBACK TO unlocked");
+    }
+
+    /// Changes the connection's formats to those of `quorate standby`.
+    public SchemaOutline outline() {
+        publisher.query("SET TimeZone = 'UTC'");
+        publisher.query("SET bytea_output = hex");
+        SchemaOutline outline = new SchemaOutline();
+        publisher
+                .query(SchemaOutline.QUERY)
+                .forEach(row ->
+                        outline.add(text(row, 0), Objects.requireNonNullElse(row.get(1), "")));
+        return outline;
     }
 
     /// The end of the publisher's log.

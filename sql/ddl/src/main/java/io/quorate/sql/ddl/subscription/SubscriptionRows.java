@@ -39,7 +39,11 @@ public record SubscriptionRows(InternalTransaction transaction, long oid) {
             Codecs.versioned(1, SubscriptionProgress.class);
     private static final Codec<Copy> COPY = Codecs.versioned(1, Copy.class);
 
+    private static final Codec<Unfollowed> UNFOLLOWED = Codecs.versioned(1, Unfollowed.class);
+
     record Copy(@Fixed long position) {}
+
+    record Unfollowed(List<String> descriptions) {}
 
     /// Runs work in a transaction of its own, once.
     public static <T> T call(
@@ -96,6 +100,23 @@ public record SubscriptionRows(InternalTransaction transaction, long oid) {
         putTable(table, position);
     }
 
+    /// Describes the publisher's tables and schema changes that the subscription does not follow.
+    public List<String> unfollowed() {
+        ByteSlice stored = transaction.statement().get(unfollowedKey());
+        return stored == null ? List.of() : Codecs.decode(UNFOLLOWED, stored).descriptions();
+    }
+
+    public void setUnfollowed(List<String> descriptions) {
+        ByteSlice stored = transaction.statement().lockNewest(unfollowedKey(), RowLock.UPDATE);
+        if (!descriptions.isEmpty()) {
+            transaction
+                    .statement()
+                    .put(unfollowedKey(), Codecs.encode(UNFOLLOWED, new Unfollowed(descriptions)));
+        } else if (stored != null) {
+            transaction.statement().delete(unfollowedKey());
+        }
+    }
+
     void create(long position, long nowMicros) {
         put(new SubscriptionProgress(0, 0, position, position, nowMicros, nowMicros, null));
     }
@@ -116,6 +137,7 @@ public record SubscriptionRows(InternalTransaction transaction, long oid) {
         transaction.statement().lockNewest(key(), RowLock.UPDATE);
         transaction.statement().delete(key());
         setTables(Set.of(), false);
+        setUnfollowed(List.of());
     }
 
     private SubscriptionProgress locked() {
@@ -138,6 +160,11 @@ public record SubscriptionRows(InternalTransaction transaction, long oid) {
 
     private ByteSlice key() {
         return append(ByteSlice.utf8(PREFIX), oid);
+    }
+
+    /// Sorts after the keys of all tables.
+    private ByteSlice unfollowedKey() {
+        return append(key(), -1);
     }
 
     private ByteSlice keyOf(long table) {

@@ -3,12 +3,14 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.bind.resolve.OutputNames;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.listing.DefaultNames;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnOrder;
+import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.backfill.TableRewrites;
@@ -137,6 +139,9 @@ public final class IndexChanges {
         if (InvertedIndexes.isAskedFor(statement)) {
             HashSharding.refuse(statement.storage(), "an inverted index");
             index = index.with(InvertedIndexes.define(statement, indexed, session));
+            if (session.changes().allows(ClusterFeature.LONG_TERMS)) {
+                index = index.with(new IndexAttribute.LongTerms());
+            }
         } else {
             index = index.withHashBuckets(HashSharding.bucketsIn(statement.storage()));
             indexed.forEach(TableBuilder::requireIndexable);

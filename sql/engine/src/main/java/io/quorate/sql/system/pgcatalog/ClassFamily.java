@@ -105,6 +105,7 @@ public final class ClassFamily {
         Inheritance.Key parts = listed.inheritance().key();
         Partitioning.Bound bound = listed.inheritance().bound();
         boolean hasChildren = listed.hasChildren(schema);
+        long storage = table.primary().storage();
         relation(
                         schema,
                         rows,
@@ -115,6 +116,7 @@ public final class ClassFamily {
                 .set("reltype", listed.part() == null ? table.oid() : 0)
                 .set("relam", parts == null ? Oids.HEAP : 0)
                 .set("reltuples", rows(table))
+                .set("relfilenode", storage == 0 ? table.oid() : storage)
                 .set("relhasrules", table.query() != null)
                 .set("relispopulated", table.query() == null || table.query().populated())
                 .set("relnatts", table.nextColumnId() - 1)

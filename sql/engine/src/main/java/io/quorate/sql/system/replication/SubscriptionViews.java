@@ -44,13 +44,16 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
                             new SystemColumn("error_message", SqlType.TEXT, false),
                             new SystemColumn("error_detail", SqlType.TEXT, false),
                             new SystemColumn("error_context", SqlType.TEXT, false),
-                            new SystemColumn("error_lsn", SqlType.PG_LSN, false)));
+                            new SystemColumn("error_lsn", SqlType.PG_LSN, false),
+                            new SystemColumn("skip_lsn", SqlType.PG_LSN, false),
+                            new SystemColumn("unfollowed", SqlType.TEXT, false)));
 
     private record State(
             Schema schema,
             Subscription subscription,
             @Nullable SubscriptionProgress progress,
-            Map<Long, Long> tables) {
+            Map<Long, Long> tables,
+            List<String> unfollowed) {
         long position() {
             return progress == null ? 0 : progress.position();
         }
@@ -146,7 +149,9 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
         SubscriptionProgress progress = state.progress();
         SubscriptionProgress.Failure failure = progress == null ? null : progress.failure();
         String phase =
-                state.tables().containsValue(SubscriptionRows.UNCOPIED) ? "copying" : "streaming";
+                state.tables().containsValue(SubscriptionRows.UNCOPIED)
+                        ? "copying"
+                        : state.unfollowed().isEmpty() ? "streaming" : "incomplete";
         row.set("name", state.subscription().name())
                 .set(
                         "state",
@@ -160,7 +165,13 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
                                 .map(state::stateOf)
                                 .filter("r"::equals)
                                 .count())
-                .set("applied_lsn", positive(state.position()));
+                .set("applied_lsn", positive(state.position()))
+                .set("skip_lsn", positive(state.subscription().skipLsn()));
+        if (!state.unfollowed().isEmpty()) {
+            row.set(
+                    "unfollowed",
+                    reader.isSuperuser() ? String.join("; ", state.unfollowed()) : HIDDEN);
+        }
         if (progress != null) {
             row.set("lag_seconds", progress.lagMicros(new SessionClock(clock).nowMicros()) / 1e6);
         }
@@ -197,7 +208,8 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
                                         schema,
                                         rows.effective(each),
                                         rows.progress().orElse(null),
-                                        tables);
+                                        tables,
+                                        rows.unfollowed());
                             }));
         }
         return states;

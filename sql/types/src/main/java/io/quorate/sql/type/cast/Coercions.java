@@ -385,6 +385,9 @@ final class Coercions {
             return pure(
                     value -> ((String) value).isEmpty() ? 0L : (byte) ((String) value).charAt(0));
         }
+        if (source.kind() == TypeKind.CHAR && target.category() == TypeCategory.STRING) {
+            return pure(value -> StringTypes.formatChar((String) value));
+        }
         boolean padded = source.kind() == TypeKind.BPCHAR && target.kind() != TypeKind.BPCHAR;
         return switch (target.kind()) {
             case CHAR -> pure(value -> StringTypes.fitChar((String) value));

@@ -58,7 +58,8 @@ public final class TypeText {
             case ENUM -> encodeEnum(type, (Long) value, format);
             case FLOAT4 -> FloatText.format((Float) value, format.extraFloatDigits());
             case FLOAT8 -> FloatText.format((Double) value, format.extraFloatDigits());
-            case TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME, UNKNOWN, VOID -> (String) value;
+            case TEXT, VARCHAR, BPCHAR, CITEXT, NAME, UNKNOWN, VOID -> (String) value;
+            case CHAR -> StringTypes.formatChar((String) value);
             case JSON -> (String) value;
             case JSONB -> JsonFormat.format((Json) value);
             case BYTEA -> ByteaText.format((ByteSlice) value, format.byteaHex());

@@ -121,7 +121,7 @@ class OnlineIndexTest {
     @Test
     void aRowBeyondTheLimitsFailsABuildUnlessItIsCorrectedInTime() {
         String create = "CREATE INDEX CONCURRENTLY i ON t USING gin (a)";
-        a.run("ALTER TABLE t ADD a text[] DEFAULT ARRAY[repeat('x', 3000)]");
+        a.run("ALTER TABLE t ADD a text[] DEFAULT ARRAY[repeat('x', 300000)]");
         assertThat(b.query(create)).isEqualTo("ERROR 54000");
         assertThat(b.query(VALIDITY)).isEmpty();
 

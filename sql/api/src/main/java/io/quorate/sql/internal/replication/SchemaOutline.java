@@ -1,0 +1,89 @@
+package io.quorate.sql.internal.replication;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+
+/// A hash for each relation, routine, type, schema and role of a database. A standby compares the outlines of its primary at two
+/// times, to find the changes that the stream does not carry.
+public final class SchemaOutline {
+    /// Each row has an object and a part of its definition. The text depends on `search_path` and on the formats of values.
+    public static final String QUERY =
+            """
+            WITH n AS (SELECT * FROM pg_namespace WHERE nspname !~ '^pg_' AND nspname NOT IN ('information_schema', 'quorate_internal')),
+            r AS (SELECT c.*, format('%I.%I', nspname, relname) AS name FROM pg_class c JOIN n ON n.oid = relnamespace WHERE relkind NOT IN ('i', 'I')),
+            t AS (SELECT t.*, format('%I.%I', nspname, typname) AS name FROM pg_type t JOIN n ON n.oid = typnamespace WHERE typtype IN ('d', 'e', 'r'))
+            SELECT name, concat_ws(' ', oid, relowner, relacl, reloptions, relrowsecurity, relforcerowsecurity, relreplident,
+                pg_get_expr(relpartbound, oid), CASE WHEN relkind IN ('v', 'm') THEN pg_get_viewdef(oid) END) FROM r
+            UNION ALL SELECT name, concat_ws(' ', attnum, attname, atttypid, atttypmod, attcollation, attnotnull, attidentity, attacl)
+                FROM r JOIN pg_attribute ON attrelid = r.oid WHERE attnum > 0 AND NOT attisdropped
+            UNION ALL SELECT name, concat_ws(' ', adnum, pg_get_expr(adbin, adrelid)) FROM r JOIN pg_attrdef ON adrelid = r.oid
+            UNION ALL SELECT name, concat_ws(' ', conname, pg_get_constraintdef(c.oid)) FROM r JOIN pg_constraint c ON conrelid = r.oid
+            UNION ALL SELECT name, pg_get_indexdef(indexrelid) FROM r JOIN pg_index ON indrelid = r.oid
+            UNION ALL SELECT name, inhparent::text FROM r JOIN pg_inherits ON inhrelid = r.oid
+            UNION ALL SELECT name, concat_ws(' ', tgenabled, pg_get_triggerdef(g.oid)) FROM r JOIN pg_trigger g ON tgrelid = r.oid WHERE NOT tgisinternal
+            UNION ALL SELECT name, concat_ws(' ', polname, polcmd, polpermissive, polroles, pg_get_expr(polqual, polrelid), pg_get_expr(polwithcheck, polrelid))
+                FROM r JOIN pg_policy ON polrelid = r.oid
+            UNION ALL SELECT name, concat_ws(' ', seqtypid, seqincrement, seqmin, seqmax, seqcycle) FROM r JOIN pg_sequence ON seqrelid = r.oid
+            UNION ALL SELECT name, concat_ws(' ', oid, typowner, typacl, typnotnull, typdefault) FROM t
+            UNION ALL SELECT name, enumlabel::text FROM t JOIN pg_enum ON enumtypid = t.oid
+            UNION ALL SELECT name, pg_get_constraintdef(c.oid) FROM t JOIN pg_constraint c ON contypid = t.oid
+            UNION ALL SELECT format('%I.%I', nspname, proname), concat_ws(' ', p.oid, proowner, proacl, CASE WHEN prokind <> 'a' THEN md5(pg_get_functiondef(p.oid)) END)
+                FROM pg_proc p JOIN n ON n.oid = pronamespace
+            UNION ALL SELECT format('collation %I.%I', nspname, collname), c.oid::text FROM pg_collation c JOIN n ON n.oid = collnamespace
+            UNION ALL SELECT format('operator %I.%s', nspname, oprname), o.oid::text FROM pg_operator o JOIN n ON n.oid = oprnamespace
+            UNION ALL SELECT format('extension %I', extname), extnamespace::text FROM pg_extension
+            UNION ALL SELECT format('schema %I', nspname), concat_ws(' ', nspowner, nspacl) FROM n
+            UNION ALL SELECT format('role %I', rolname), concat_ws(' ', rolsuper, rolinherit, rolcreaterole, rolcreatedb, rolcanlogin, rolreplication, rolbypassrls, rolvaliduntil, rolconfig) FROM pg_roles
+            UNION ALL SELECT 'role ' || member::regrole, concat_ws(' ', roleid, admin_option) FROM pg_auth_members
+            UNION ALL SELECT 'role ' || defaclrole::regrole, concat_ws(' ', defaclnamespace, defaclobjtype, defaclacl) FROM pg_default_acl
+            """;
+
+    private final Map<String, Integer> definitions = new TreeMap<>();
+
+    /// Takes a row of [#QUERY], in any order.
+    public void add(String object, String part) {
+        definitions.merge(object, hash(part), Integer::sum);
+    }
+
+    /// For each object, the hashes of its name and of its definition.
+    public String hashes() {
+        return definitions.keySet().stream().map(this::entryOf).collect(Collectors.joining(" "));
+    }
+
+    /// Describes what is new, changed or dropped.
+    ///
+    /// @param earlier the [#hashes] of the same database
+    public List<String> changesSince(String earlier) {
+        Set<String> entries = Set.copyOf(List.of(earlier.split(" ", -1)));
+        Set<String> dropped = new HashSet<>();
+        entries.forEach(entry -> dropped.add(entry.split(":", 2)[0]));
+        List<String> changes = new ArrayList<>();
+        for (String object : definitions.keySet()) {
+            boolean existed = dropped.remove(Integer.toHexString(hash(object)));
+            if (!entries.contains(entryOf(object))) {
+                changes.add(object + (existed ? " has changed" : " is new"));
+            }
+        }
+        if (!dropped.isEmpty()) {
+            changes.add("objects dropped or renamed: " + dropped.size());
+        }
+        return changes;
+    }
+
+    private String entryOf(String object) {
+        return "%x:%x".formatted(hash(object), definitions.get(object));
+    }
+
+    private static int hash(String text) {
+        CRC32C crc = new CRC32C();
+        crc.update(text.getBytes(StandardCharsets.UTF_8));
+        return (int) crc.getValue();
+    }
+}
