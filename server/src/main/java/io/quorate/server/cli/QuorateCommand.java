@@ -4,6 +4,7 @@ import io.quorate.common.env.Turns;
 import io.quorate.server.cli.admin.DecommissionCommand;
 import io.quorate.server.cli.admin.DrainCommand;
 import io.quorate.server.cli.admin.MigrateCommand;
+import io.quorate.server.cli.admin.StandbyCommand;
 import io.quorate.server.cli.admin.StatusCommand;
 import io.quorate.server.cli.backup.BackupCommand;
 import io.quorate.server.cli.backup.RestoreCommand;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Command;
             RestoreCommand.class,
             RecoverCommand.class,
             MigrateCommand.class,
+            StandbyCommand.class,
             DemoCommand.class,
             LabCommand.class,
             SltCommand.class,

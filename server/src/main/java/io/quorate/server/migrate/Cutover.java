@@ -1,244 +1,207 @@
 package io.quorate.server.migrate;
 
-import io.quorate.common.env.Tasks;
-import java.nio.charset.StandardCharsets;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.server.migrate.rows.ChangeTracker;
+import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.SourceTable;
+import io.quorate.server.migrate.side.SqlClient;
+import java.io.IOException;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// Copies what the stream does not carry, and compares the tables. It fails if the source is written. It watches the source's
-/// counters before it takes the [SourceLock], so as not to block an application that is still running.
-final class Cutover {
-    /// A busy session of PostgreSQL reports its counters once a second, and an asynchronous commit is flushed sooner.
-    private static final Duration OBSERVATION = Duration.ofSeconds(2);
+/// The last step in either direction, while the application is stopped: it locks the side that is left, copies what the stream does
+/// not carry, and compares. A failure leaves the stream running.
+///
+/// @param recopied the names of the tables to copy again if they differ
+record Cutover(Move move, Set<String> recopied) {
 
-    private static final String LARGE_OBJECTS = "pg_largeobject";
+    /// Ends the stream from the source. One transaction of the target disables it and records the result.
+    ///
+    /// @param reverse how the source reaches the target, if it is to follow that afterwards
+    void finish(@Nullable String reverse) throws SQLException, IOException, InterruptedException {
+        Direction sides = move.forward();
+        Replication replication = move.replication();
+        ReverseStream back = new ReverseStream(move);
+        SqlClient to = move.to();
+        String database = move.target().database();
+        back.drop();
+        if (reverse != null) {
+            back.check();
+        }
+        try (SqlClient holder = move.source().connect();
+                SourceLock lock = new SourceLock(sides, holder)) {
+            Definitions definitions = new Definitions(move);
+            Dump schema = definitions.requireEqual();
+            LastStatements last = LastStatements.of(schema, sides);
+            String digest = equalize(sides, replication, lock, move.tracker());
+            last.refreshViews(to, move.out());
+            List<String> identities = reverse == null ? List.of() : back.prepare(reverse);
+            definitions.requireUnchanged(schema);
+            SourceFingerprint fingerprint = SourceFingerprint.take(sides, digest);
 
-    private static final String COUNTERS =
-            SourceLock.WRITABLE
-                    + "SELECT name, n_tup_ins, n_tup_upd, n_tup_del, pg_relation_filenode(oid) FROM writable JOIN pg_stat_all_tables ON relid = oid";
-
-    private static final String OPEN_WRITES =
-            SourceLock.WRITABLE
-                    + """
-                    SELECT name FROM writable w JOIN pg_locks l ON l.relation = w.oid JOIN pg_database d ON d.oid = l.database
-                    WHERE datname = current_database() AND mode = 'RowExclusiveLock'
-                        AND (pid IS NULL OR pid IN (SELECT pid FROM pg_stat_activity WHERE backend_xid IS NOT NULL AND usesysid IS NOT NULL))
-                    """;
-
-    private final Tasks tasks;
-    private final SqlClient source;
-    private final SourceLock lock;
-    private final SqlClient target;
-    private final boolean skipsRefused;
-    private final Consumer<String> out;
-
-    /// The counters and sequences at the start.
-    private final Set<List<String>> before = new HashSet<>();
-
-    /// Covers the source's data that has been read under the locks.
-    private final Checksum digest = new Checksum();
-
-    Cutover(
-            Tasks tasks,
-            SqlClient source,
-            SourceLock lock,
-            SqlClient target,
-            boolean skipsRefused,
-            Consumer<String> out) {
-        this.tasks = tasks;
-        this.source = source;
-        this.lock = lock;
-        this.target = target;
-        this.skipsRefused = skipsRefused;
-        this.out = out;
+            to.execute("BEGIN");
+            last.completeSchema(to, move.consent()::leavesBehind, move.out());
+            for (String statement : identities) {
+                to.execute(statement);
+            }
+            if (move.isStandby()) {
+                Standby.makeWritable(to, database);
+            }
+            move.state().verified(schema).write(to, database);
+            fingerprint.write(to, database);
+            replication.setEnabled(false);
+            lock.requireUnwritten();
+            to.execute("COMMIT");
+            warnOfClients(sides);
+        }
+        cleanUp();
     }
 
-    /// Returns only if both sides are equal, with a digest of the source's data.
-    String run(Replication replication, Dump schema) throws SQLException, InterruptedException {
-        List<List<String>> sequences = lockSource();
-        replication.catchUp();
-        for (List<String> sequence : sequences) {
-            if (isMoved(sequence.getFirst())) {
-                target.rows("SELECT setval(?::regclass, ?::int8, ?::boolean)", sequence.toArray());
-            }
+    /// Completes a [#finish] that has committed, and fails unless its result still holds. It changes no data.
+    void repeatFinish(boolean reverses, boolean acceptsSchemaChange)
+            throws SQLException, IOException, InterruptedException {
+        SourceFingerprint compared = SourceFingerprint.read(move.to(), move.target().database());
+        if (compared == null) {
+            throw finishedBefore("it left no record by which to check the source");
         }
-        out.accept("Sequences are set");
-        LargeObjectCopy.run(lock.holder(), target, out);
-        List<String> different = compareTables(replication.completeTables());
-        if (different.isEmpty()) {
-            refreshViews(schema);
-            addToDigest(LARGE_OBJECTS, LargeObjectCopy.requireEqual(lock.holder(), target).hash());
+        if (!compared.identity().equals(SourceFingerprint.identityOf(move.from()))) {
+            throw finishedBefore("its source was another server or database");
         }
-        requireUnwritten();
-        if (!different.isEmpty()) {
+        Replication back = new ReverseStream(move).replication();
+        if (back.isEnabled()) {
             throw new IllegalStateException(
-                    "these tables differ: "
-                            + String.join(", ", different)
-                            + "\nThe subscription still runs. Correct their rows and repeat this command, or abandon the migration.");
+                    "the migration has finished, and the source follows "
+                            + move.target().database()
+                            + "\nEnd that with `quorate migrate detach`, or go back with `quorate migrate revert`.");
         }
-        return digest.total().hash();
-    }
-
-    /// Computes the same digest as [#run], but neither reads nor changes the target's data.
-    String digestSource() throws SQLException {
-        lockSource();
-        for (SourceTable table : SourceTable.all(source)) {
-            lock.requireNoWriter();
-            if (isMoved(table.name())) {
-                addToDigest(table.name(), table.checksum(source, table.columns()).hash());
-            }
-        }
-        addToDigest(LARGE_OBJECTS, LargeObjectCopy.checksum(lock.holder()).hash());
-        requireUnwritten();
-        return digest.total().hash();
-    }
-
-    /// Locks the source if it is idle, and returns its [#sequences].
-    private List<List<String>> lockSource() throws SQLException {
-        List<List<String>> sequences = sequences();
-        before.addAll(sequences);
-        before.addAll(source.rows(COUNTERS));
-        tasks.sleepNanos(OBSERVATION.toNanos());
-        requireUnwritten();
-        source.execute("SET lock_timeout = " + SourceLock.WAIT_MILLIS);
-        lock.acquire(out);
-        sequences.forEach(row -> addToDigest(row.get(0), row.get(1) + " " + row.get(2)));
-        return sequences;
-    }
-
-    private void addToDigest(String relation, String content) {
-        digest.add((relation + " " + content + "\n").getBytes(StandardCharsets.UTF_8));
-    }
-
-    /// The arguments of `setval` for each sequence.
-    private List<List<String>> sequences() throws SQLException {
-        List<List<String>> sequences = new ArrayList<>();
-        for (String name :
-                source.column(
-                        SourceTable.RELATIONS + "SELECT name FROM relation WHERE relkind = 'S'")) {
-            sequences.addAll(
-                    source.rows("SELECT ?, last_value, is_called::text FROM " + name, name));
-        }
-        return sequences;
-    }
-
-    /// Fails if the source was written since it was first observed, or a writer waits.
-    void requireUnwritten() throws SQLException {
-        Set<String> written = new TreeSet<>(source.column(OPEN_WRITES));
-        Stream.concat(source.rows(COUNTERS).stream(), sequences().stream())
-                .filter(row -> !before.contains(row))
-                .forEach(row -> written.add(row.getFirst()));
-        SourceLock.requireNone(written);
-        lock.requireNoWriter();
-    }
-
-    private boolean isMoved(String relation) throws SQLException {
-        if (target.hasRelation(relation)) {
-            return true;
-        }
-        if (!skipsRefused) {
+        if (reverses && !back.exists()) {
             throw new IllegalStateException(
-                    relation
-                            + " is missing in the target; create it, or leave it behind with --skip-refused");
+                    "the migration has finished without a reverse stream, and a new one would miss the changes since");
         }
-        out.accept(relation + " is missing in the target, and is NOT moved");
-        return false;
-    }
-
-    /// Returns the tables that differ. One that is not streamed completely is first copied again.
-    private List<String> compareTables(Set<String> complete)
-            throws SQLException, InterruptedException {
-        List<SourceTable> tables = SourceTable.all(source);
-        List<String> different = new ArrayList<>();
-        for (int i = 0; i < tables.size(); i++) {
-            lock.requireNoWriter();
-            SourceTable table = tables.get(i);
-            if (!isMoved(table.name())) {
-                continue;
-            }
-            FutureTask<Checksum.Total> reading =
-                    new FutureTask<>(() -> table.checksum(source, table.columns()));
-            tasks.start("migrate-checksum", reading);
-            Checksum.Total actual = table.checksum(target, table.columns());
-            Checksum.Total expected = await(reading);
-            addToDigest(table.name(), expected.hash());
-            if (!actual.equals(expected) && !complete.contains(table.name())) {
-                replaceRows(table);
-                actual = table.checksum(target, table.columns());
-            }
-            String verdict = "is equal, %,d rows".formatted(actual.rows());
-            if (!actual.equals(expected)) {
-                different.add(table.name());
-                verdict =
-                        "DIFFERS, %,d rows in the source and %,d in the target"
-                                .formatted(expected.rows(), actual.rows());
-            }
-            out.accept(
-                    "Table %d of %d: %s %s".formatted(i + 1, tables.size(), table.name(), verdict));
-        }
-        return different;
-    }
-
-    private static Checksum.Total await(FutureTask<Checksum.Total> reading)
-            throws SQLException, InterruptedException {
         try {
-            return reading.get();
-        } catch (ExecutionException failure) {
-            if (failure.getCause() instanceof SQLException cause) {
-                throw cause;
+            requireSameData(compared);
+        } finally {
+            cleanUp();
+        }
+        if (!acceptsSchemaChange
+                && !move.source().schema().digest().equals(move.state().schemaDigest())) {
+            throw finishedBefore("the source's schema has changed since");
+        }
+        move.out()
+                .accept(
+                        "The source's data is unchanged since an earlier run found the tables equal. Later changes in the target are kept.");
+        warnOfClients(move.forward());
+    }
+
+    /// Ends the reverse stream, so that the application can return to the source.
+    void revert() throws SQLException, IOException, InterruptedException {
+        Direction sides = move.backward();
+        ReverseStream back = new ReverseStream(move);
+        if (!move.isFinished() || !back.replication().exists()) {
+            throw new IllegalStateException(
+                    "the source does not follow "
+                            + move.target().database()
+                            + "; that needs `quorate migrate finish --reverse`");
+        }
+        try (SqlClient holder = move.target().connect(move.target().database());
+                SourceLock lock = new SourceLock(sides, holder)) {
+            Definitions definitions = new Definitions(move);
+            Dump schema = definitions.requireEqual();
+            move.out()
+                    .accept(
+                            "In the lines on data, the source is Quorate and the target is PostgreSQL");
+            equalize(sides, back.replication(), lock, null);
+            LastStatements.of(schema, sides).refreshViews(sides.target(), move.out());
+            definitions.requireEqual();
+            lock.requireUnwritten();
+            warnOfClients(sides);
+        }
+        back.drop();
+    }
+
+    /// Returns only if the data of both sides is equal, with the checksum of the large objects.
+    private String equalize(
+            Direction sides,
+            Replication replication,
+            SourceLock lock,
+            @Nullable ChangeTracker tracker)
+            throws SQLException, InterruptedException {
+        Replication.requireKnown(recopied, SourceTable.all(sides.source()));
+        replication.catchUp();
+        lock.acquire();
+        replication.catchUp(lock::requireHeld);
+        Sequences.copy(sides);
+        RowComparison rows = new RowComparison(sides);
+        if (tracker != null) {
+            rows.resume(tracker);
+        }
+        Set<String> complete = replication.completeTables();
+        rows.whileLocked(
+                lock,
+                table -> !complete.contains(table.sqlName()) || recopied.contains(table.name()));
+        lock.requireUnwritten();
+        rows.requireEqual();
+        return LargeObjectCopy.whileLocked(lock, sides);
+    }
+
+    /// The reverse stream starts last, or its changes would come back.
+    private void cleanUp() throws SQLException {
+        move.replication().drop();
+        move.tracker().drop();
+        move.target().clearStaging(move.to());
+        new ReverseStream(move).start();
+    }
+
+    /// Compares the source with the target as that was when the migration finished.
+    private void requireSameData(SourceFingerprint compared)
+            throws SQLException, InterruptedException {
+        try (SqlClient holder = move.source().connect();
+                SourceLock lock = new SourceLock(move.forward(), holder);
+                SqlClient past = move.target().connect(move.target().database())) {
+            past.execute("BEGIN AS OF SYSTEM TIME " + SqlClient.literal(compared.targetTime()));
+            lock.acquire();
+            RowComparison rows =
+                    new RowComparison(
+                            new Direction(
+                                    move.tasks(), move.from(), past, move.consent(), move.out()));
+            rows.whileLocked(lock, _ -> false);
+            String digest =
+                    SourceFingerprint.digestOf(move.from(), LargeObjectCopy.checksum(holder));
+            lock.requireUnwritten();
+            if (!rows.isEqual() || !digest.equals(compared.digest())) {
+                throw finishedBefore("the source has been written since");
             }
-            throw new IllegalStateException(failure);
+        } catch (SQLException failure) {
+            if (ErrorCode.SNAPSHOT_TOO_OLD.sqlState().equals(failure.getSQLState())) {
+                throw finishedBefore(
+                        "the rows of that time are no longer kept, so the source cannot be checked");
+            }
+            throw failure;
         }
     }
 
-    /// TRUNCATE makes the copy a bulk load, but refuses a table that a foreign key refers to.
-    private void replaceRows(SourceTable table) throws SQLException {
-        out.accept("Copying " + table.name());
-        boolean isReferenced =
-                target.exists(
-                        "SELECT 1 FROM pg_constraint WHERE confrelid IN (SELECT ?::regclass UNION SELECT pg_partition_ancestors(?::regclass))",
-                        table.name(),
-                        table.name());
-        target.execute("BEGIN; SET LOCAL session_replication_role = replica");
-        target.execute((isReferenced ? "DELETE FROM ONLY " : "TRUNCATE ONLY ") + table.name());
-        table.copy(source, target, "ALL");
-        target.execute("COMMIT");
+    private IllegalStateException finishedBefore(String problem) {
+        return new IllegalStateException(
+                "a migration into %s has finished before, and %s\nNothing was copied. To move the source as it is now, drop that database or choose another name with --as, and run `quorate migrate start`."
+                        .formatted(move.target().database(), problem));
     }
 
-    /// The dump has the views in the order of their dependencies. Their queries run under the database's settings.
-    private void refreshViews(Dump schema) throws SQLException {
-        Pattern creation =
-                Pattern.compile("CREATE MATERIALIZED VIEW (%1$s\\.%1$s)".formatted(Dump.NAME));
-        for (String statement : schema.statements()) {
-            Matcher view = creation.matcher(statement);
-            if (view.lookingAt()
-                    && source.exists(
-                            "SELECT 1 FROM pg_class WHERE oid = ?::regclass AND relispopulated",
-                            view.group(1))
-                    && isMoved(view.group(1))) {
-                out.accept("Refreshing " + view.group(1));
-                target.execute("BEGIN");
-                // The driver replaces the default time zone with its own.
-                target.rows(
+    private void warnOfClients(Direction sides) throws SQLException {
+        sides.source()
+                .column(
                         """
-                        SELECT set_config('TimeZone', split_part(setting, '=', 2), true)
-                        FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting
-                        WHERE setrole = 0 AND datname = current_database() AND setting ILIKE 'TimeZone=%'
-                        """);
-                target.execute("SET LOCAL search_path TO DEFAULT; SET LOCAL row_security = on");
-                target.execute("REFRESH MATERIALIZED VIEW " + view.group(1) + "; COMMIT");
-            }
-        }
+                        SELECT DISTINCT usename FROM pg_stat_activity WHERE datname = current_database() AND usename IS NOT NULL
+                            AND application_name NOT IN (?, 'pg_dump') AND NOT starts_with(application_name, ?) AND backend_type IS DISTINCT FROM 'walsender'
+                        """,
+                        SqlClient.APPLICATION,
+                        move.state().name())
+                .forEach(user ->
+                        sides.out()
+                                .accept(
+                                        "WARNING: "
+                                                + user
+                                                + " is still connected to the source. Later writes there are not moved."));
     }
 }

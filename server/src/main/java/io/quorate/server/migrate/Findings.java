@@ -1,11 +1,14 @@
 package io.quorate.server.migrate;
 
+import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.SqlClient;
 import java.sql.SQLException;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /// What stands in the way of a migration or changes with it. Objects with the same message are listed under it.
@@ -24,7 +27,13 @@ final class Findings {
     private final Map<Kind, Map<String, Set<String>>> found = new EnumMap<>(Kind.class);
     private final Restrictions restrictions = new Restrictions();
 
+    /// The name of the object of each refusal, by its description.
+    private final Map<String, String> refusals = new LinkedHashMap<>();
+
     void add(Kind kind, String message, String object) {
+        if (kind == Kind.REFUSED) {
+            refusals.put(object + ": " + message, Dump.subject(object));
+        }
         found.computeIfAbsent(kind, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(message, _ -> new LinkedHashSet<>())
                 .add(object);
@@ -33,7 +42,7 @@ final class Findings {
     /// Records a failure, or throws it if it says nothing about the object.
     void add(Kind kind, SQLException failure, String object) throws SQLException {
         String sqlState = failure.getSQLState();
-        if (sqlState == null || SqlClient.isTransient(sqlState) || sqlState.matches("5[378]...")) {
+        if (!SqlClient.isAboutStatement(failure)) {
             throw failure;
         }
         add(kind, SqlClient.messageOf(failure) + " (" + sqlState + ")", object);
@@ -59,6 +68,10 @@ final class Findings {
         }
     }
 
+    Map<String, String> refusals() {
+        return refusals;
+    }
+
     int count(Kind kind) {
         return found.getOrDefault(kind, Map.of()).values().stream().mapToInt(Set::size).sum();
     }
@@ -66,7 +79,7 @@ final class Findings {
     boolean allowMigration(Consent consent) {
         return count(Kind.BLOCKER) == 0
                 && (consent.acceptsWiderAccess() || count(Kind.ACCESS) == 0)
-                && (consent.skipsRefused() || count(Kind.REFUSED) == 0);
+                && refusals.values().stream().allMatch(consent::leavesBehind);
     }
 
     void print(Consumer<String> out) {
@@ -75,6 +88,11 @@ final class Findings {
                     out.accept(kind + ": " + message);
                     objects.forEach(object -> out.accept("    " + object));
                 }));
+        if (!refusals.isEmpty()) {
+            out.accept(
+                    "The names of the refused objects, for --accept: "
+                            + String.join(", ", new TreeSet<>(refusals.values())));
+        }
         out.accept(
                 "Blockers: %d, access: %d, refused: %d, notes: %d"
                         .formatted(

@@ -1,7 +1,11 @@
 package io.quorate.server.migrate;
 
+import io.quorate.server.migrate.side.DatabaseSetting;
+import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.SqlClient;
 import java.security.SecureRandom;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param isVerified whether all tables were equal. Once the subscription has stopped too, the application may write here,
 ///     and no step changes data
 record MigrationState(String name, String schemaDigest, boolean isVerified) {
-    private static final String SETTING = "quorate_migrate.state";
     private static final Pattern STORED =
-            Pattern.compile(
-                    Pattern.quote(SETTING) + "=(quorate_[0-9a-f]+) ([0-9a-f]+) (started|verified)");
+            Pattern.compile("(quorate_[0-9a-f]+) ([0-9a-f]+) (started|verified)");
 
     static MigrationState of(Dump schema) {
         return new MigrationState(
@@ -25,18 +27,14 @@ record MigrationState(String name, String schemaDigest, boolean isVerified) {
 
     /// Null unless a migration created the database.
     static @Nullable MigrationState read(SqlClient target, String database) throws SQLException {
-        return target
-                .column(
-                        "SELECT unnest(setconfig) FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase WHERE setrole = 0 AND datname = ?",
-                        database)
-                .stream()
-                .map(STORED::matcher)
-                .filter(Matcher::matches)
-                .map(parts ->
-                        new MigrationState(
-                                parts.group(1), parts.group(2), parts.group(3).equals("verified")))
-                .findAny()
-                .orElse(null);
+        Matcher parts =
+                STORED.matcher(
+                        Objects.requireNonNullElse(
+                                DatabaseSetting.STATE.read(target, database), ""));
+        return parts.matches()
+                ? new MigrationState(
+                        parts.group(1), parts.group(2), parts.group(3).equals("verified"))
+                : null;
     }
 
     MigrationState verified(Dump schema) {
@@ -44,13 +42,9 @@ record MigrationState(String name, String schemaDigest, boolean isVerified) {
     }
 
     void write(SqlClient target, String database) throws SQLException {
-        target.execute(
-                "ALTER DATABASE %s SET %s = '%s %s %s'"
-                        .formatted(
-                                SqlClient.identifier(database),
-                                SETTING,
-                                name,
-                                schemaDigest,
-                                isVerified ? "verified" : "started"));
+        DatabaseSetting.STATE.write(
+                target,
+                database,
+                String.join(" ", name, schemaDigest, isVerified ? "verified" : "started"));
     }
 }

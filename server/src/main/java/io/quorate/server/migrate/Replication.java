@@ -1,56 +1,105 @@
 package io.quorate.server.migrate;
 
 import io.quorate.common.env.Tasks;
-import io.quorate.server.migrate.SourceTable.Streaming;
+import io.quorate.server.migrate.side.SourceTable;
+import io.quorate.server.migrate.side.SourceTable.Streaming;
+import io.quorate.server.migrate.side.SqlClient;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The subscription of a migration, with its slot and its two publications: one of all changes, and one without updates
 /// and deletes.
 final class Replication {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-    private static final int POLLS_PER_REPORT = 40;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final int POLLS_PER_REPORT = 100;
 
     /// An error ends the wait only if it outlasts the subscription's next attempt.
-    private static final int STUCK_POLLS_MAX = 40;
+    private static final int STUCK_POLLS_MAX = 100;
+
+    /// An outage gets two minutes.
+    private static final int OUTAGE_POLLS_MAX = 1_200;
+
+    private static final int DELETED_ROWS_MAX = 50_000;
+
+    private static final String QUORATE_STATUS =
+            """
+            SELECT state, tables_ready, tables, greatest(0, ?::pg_lsn - coalesce(applied_lsn, '0/0')), error_code, ': ' || error_message
+            FROM quorate_internal.subscriptions WHERE name = ?
+            """;
+
+    /// PostgreSQL has its errors only in its log. A worker that fails exits, which this reports as an outage.
+    private static final String POSTGRES_STATUS =
+            """
+            SELECT CASE WHEN NOT subenabled THEN 'disabled' WHEN pid IS NULL THEN 'failing' END, n, n, greatest(0, ?::pg_lsn - coalesce(latest_end_lsn, '0/0')),
+                '08006', CASE WHEN pid IS NULL THEN ': it has no worker; see the log of PostgreSQL' END
+            FROM pg_subscription s JOIN pg_stat_subscription ON subid = s.oid AND relid IS NULL,
+                LATERAL (SELECT count(*) FROM pg_subscription_rel WHERE srsubid = s.oid) tables (n)
+            WHERE s.subname = ?
+            """;
 
     private final Tasks tasks;
     private final String name;
     private final String inserts;
-    private final boolean isVerified;
+
     private final SqlClient source;
     private final SqlClient target;
     private final Consumer<String> out;
 
-    Replication(
-            Tasks tasks,
-            MigrationState state,
-            SqlClient source,
-            SqlClient target,
-            Consumer<String> out) {
-        this.tasks = tasks;
-        this.name = state.name();
-        this.inserts = name + "_inserts";
-        this.isVerified = state.isVerified();
-        this.source = source;
-        this.target = target;
-        this.out = out;
+    /// Ends a wait by throwing.
+    @FunctionalInterface
+    interface Guard {
+        void check() throws SQLException;
+    }
+
+    Replication(Direction sides, String name) {
+        this.name = name;
+        inserts = name + "_inserts";
+        tasks = sides.tasks();
+        source = sides.source();
+        target = sides.target();
+        out = sides.out();
     }
 
     boolean exists() throws SQLException {
         return target.exists("SELECT 1 FROM pg_subscription WHERE subname = ?", name);
     }
 
-    /// Whether the tables were equal and the stream has stopped. DROP SUBSCRIPTION disables it before it drops the slot.
-    boolean isFinished() throws SQLException {
-        return isVerified
-                && !target.exists(
-                        "SELECT 1 FROM pg_subscription WHERE subname = ? AND subenabled", name);
+    boolean isEnabled() throws SQLException {
+        return target.exists(
+                "SELECT 1 FROM pg_subscription WHERE subname = ? AND subenabled", name);
+    }
+
+    void setEnabled(boolean enabled) throws SQLException {
+        target.execute("ALTER SUBSCRIPTION " + name + (enabled ? " ENABLE" : " DISABLE"));
+    }
+
+    /// Replaces the connection string, whose password may be outdated. A copy of the source has its publication, but not its slot.
+    void renew(String connectionString) throws SQLException {
+        if (!hasSlot()) {
+            throw new IllegalStateException(
+                    "the source has no slot "
+                            + name
+                            + ", so it is not the source of this migration, or has lost the slot");
+        }
+        target.execute(
+                "ALTER SUBSCRIPTION %s CONNECTION %s"
+                        .formatted(name, SqlClient.literal(connectionString)));
+    }
+
+    boolean hasSlot() throws SQLException {
+        return source.exists(
+                "SELECT 1 FROM pg_replication_slots WHERE slot_name = ? AND database = current_database()",
+                name);
     }
 
     boolean isPublished() throws SQLException {
@@ -58,18 +107,10 @@ final class Replication {
     }
 
     /// Replaces what an interrupted attempt left in the source.
-    void create(String connectionString) throws SQLException {
-        List<SourceTable> tables = new ArrayList<>();
-        for (SourceTable table : SourceTable.all(source)) {
-            if (target.hasRelation(table.name())) {
-                if (target.exists("SELECT 1 FROM ONLY " + table.name())) {
-                    throw new IllegalStateException(
-                            table.name()
-                                    + " has rows in the target; drop that database to start again");
-                }
-                tables.add(table);
-            }
-        }
+    ///
+    /// @param options of CREATE SUBSCRIPTION
+    void create(String connectionString, List<SourceTable> tables, String options)
+            throws SQLException {
         drop();
         publish(name, tables, Streaming.ALL, "insert, update, delete, truncate");
         publish(inserts, tables, Streaming.INSERTS, "insert, truncate");
@@ -78,8 +119,9 @@ final class Replication {
                         + name
                         + ", which waits for the source's open transactions");
         target.execute(
-                "CREATE SUBSCRIPTION %s CONNECTION %s PUBLICATION %s, %s"
-                        .formatted(name, SqlClient.literal(connectionString), name, inserts));
+                "CREATE SUBSCRIPTION %s CONNECTION %s PUBLICATION %s, %s WITH (%s)"
+                        .formatted(
+                                name, SqlClient.literal(connectionString), name, inserts, options));
     }
 
     private void publish(
@@ -88,37 +130,142 @@ final class Replication {
         StringJoiner members = new StringJoiner(", ", "FOR TABLE ", "").setEmptyValue("");
         tables.stream()
                 .filter(table -> table.streaming() == streaming)
-                .forEach(table -> members.add("ONLY " + table.name()));
+                .forEach(table -> members.add("ONLY " + table.sqlName()));
         source.execute(
                 "CREATE PUBLICATION %s %s WITH (publish = '%s')"
                         .formatted(publication, members, changes));
     }
 
-    /// The tables of which every change is streamed.
+    /// Has the subscription copy the named tables again, and those that are new on both sides or have another replica identity. A table
+    /// leaves the subscription before it is emptied, so the next call completes one that was interrupted.
+    void follow(Set<String> recopied) throws SQLException {
+        List<SourceTable> tables = SourceTable.shared(source, target);
+        requireKnown(recopied, tables);
+        Map<String, String> published = publications();
+        Set<String> subscribed = subscribedTables();
+        List<SourceTable> due = new ArrayList<>();
+        for (SourceTable table : tables) {
+            String current = published.get(table.sqlName());
+            if (!Objects.equals(current, publicationFor(table))
+                    || (current != null
+                            && (recopied.contains(table.name())
+                                    || !subscribed.contains(table.sqlName())))) {
+                due.add(table);
+                alterPublication(current, "DROP", table);
+            }
+        }
+        if (due.isEmpty()) {
+            return;
+        }
+        target.execute("ALTER SUBSCRIPTION " + name + " REFRESH PUBLICATION");
+        for (SourceTable table : due) {
+            if (table.streaming() != Streaming.NONE) {
+                out.accept("Copying " + table.name());
+                empty(table);
+                alterPublication(publicationFor(table), "ADD", table);
+            }
+        }
+        target.execute("ALTER SUBSCRIPTION " + name + " REFRESH PUBLICATION");
+    }
+
+    static void requireKnown(Set<String> recopied, List<SourceTable> tables) {
+        for (String each : recopied) {
+            if (tables.stream().noneMatch(table -> table.name().equals(each))) {
+                throw new IllegalArgumentException(
+                        "--recopy "
+                                + each
+                                + " names no table; write it with its schema, as the report does");
+            }
+        }
+    }
+
+    private @Nullable String publicationFor(SourceTable table) {
+        return switch (table.streaming()) {
+            case ALL -> name;
+            case INSERTS -> inserts;
+            case NONE -> null;
+        };
+    }
+
+    private void alterPublication(@Nullable String publication, String verb, SourceTable table)
+            throws SQLException {
+        if (publication != null) {
+            source.execute(
+                    "ALTER PUBLICATION %s %s TABLE ONLY %s"
+                            .formatted(publication, verb, table.sqlName()));
+        }
+    }
+
+    private void empty(SourceTable table) throws SQLException {
+        String statement =
+                table.isReferencedIn(target)
+                        ? "DELETE FROM ONLY %1$s WHERE ctid IN (SELECT ctid FROM ONLY %1$s LIMIT %2$d)"
+                                .formatted(table.sqlName(), DELETED_ROWS_MAX)
+                        : "TRUNCATE ONLY " + table.sqlName();
+        while (target.exists("SELECT 1 FROM ONLY " + table.sqlName())) {
+            target.beginAsSubscriber();
+            target.execute(statement + "; COMMIT");
+        }
+    }
+
+    /// The [SourceTable#sqlName] of each table of which every change is streamed.
     Set<String> completeTables() throws SQLException {
-        return Set.copyOf(
-                source.column(
-                        "SELECT format('%I.%I', schemaname, tablename) FROM pg_publication_tables WHERE pubname = ?",
-                        name));
+        Map<String, String> published = publications();
+        return subscribedTables().stream()
+                .filter(table -> name.equals(published.get(table)))
+                .collect(Collectors.toSet());
+    }
+
+    /// The publication of each table.
+    private Map<String, String> publications() throws SQLException {
+        Map<String, String> published = new HashMap<>();
+        source.rows(
+                        "SELECT schemaname, tablename, pubname FROM pg_publication_tables WHERE pubname IN (?, ?)",
+                        name,
+                        inserts)
+                .forEach(row ->
+                        published.put(SourceTable.sqlName(row.get(0), row.get(1)), row.get(2)));
+        return published;
+    }
+
+    private Set<String> subscribedTables() throws SQLException {
+        return target
+                .rows(
+                        SourceTable.RELATIONS
+                                + "SELECT nspname, relname FROM relation r JOIN pg_subscription_rel ON srrelid = r.oid JOIN pg_subscription s ON s.oid = srsubid WHERE subname = ?",
+                        name)
+                .stream()
+                .map(row -> SourceTable.sqlName(row.get(0), row.get(1)))
+                .collect(Collectors.toSet());
+    }
+
+    void catchUp() throws SQLException {
+        catchUp(() -> {});
     }
 
     /// Waits until all tables are copied, and all that the source has committed by now is applied.
-    void catchUp() throws SQLException {
-        if (!isPublished()) {
-            throw new IllegalStateException(
-                    "the source has no publication "
-                            + name
-                            + ", so it is not the source of this migration");
-        }
-        String position = source.value("SELECT pg_current_wal_flush_lsn()");
+    void catchUp(Guard guard) throws SQLException {
+        // An asynchronous commit may not be flushed yet. With an id, this transaction writes a
+        // commit record after the position, so that the stream gets there.
+        String position = source.value("SELECT pg_current_wal_insert_lsn(), txid_current()");
+        String query = target.isQuorate() ? QUORATE_STATUS : POSTGRES_STATUS;
         String reported = "";
+        long bytesBehind = Long.MAX_VALUE;
         int stuckPolls = 0;
         for (int poll = 0; ; poll++) {
-            Status status = status(position);
-            boolean isStuck =
-                    status.state.equals("failing") && !SqlClient.isTransient(status.errorCode);
-            stuckPolls = isStuck ? stuckPolls + 1 : 0;
-            if (status.state.equals("disabled") || stuckPolls > STUCK_POLLS_MAX) {
+            guard.check();
+            Status status = status(query, position);
+            if (status.state.equals("failing")) {
+                stuckPolls++;
+            } else if (status.bytesBehind < bytesBehind || status.tablesReady < status.tables) {
+                bytesBehind = status.bytesBehind;
+                stuckPolls = 0;
+            }
+            int pollsMax =
+                    status.errorCode.isEmpty() || SqlClient.isTransient(status.errorCode)
+                            ? OUTAGE_POLLS_MAX
+                            : STUCK_POLLS_MAX;
+            if (status.state.equals("disabled") || stuckPolls > pollsMax) {
                 throw new IllegalStateException(
                         "subscription %s is %s%s\nRemove the cause, and repeat this command."
                                 .formatted(name, status.state, status.error));
@@ -151,17 +298,9 @@ final class Replication {
             String errorCode,
             String error) {}
 
-    private Status status(String position) throws SQLException {
+    private Status status(String query, String position) throws SQLException {
         List<String> row =
-                target
-                        .rows(
-                                """
-                                SELECT state, tables_ready, tables, greatest(0, ?::pg_lsn - coalesce(latest_end_lsn, '0/0')), error_code, ': ' || error_message
-                                FROM quorate_internal.subscriptions LEFT JOIN pg_stat_subscription ON subname = name AND relid IS NULL WHERE name = ?
-                                """,
-                                position,
-                                name)
-                        .stream()
+                target.rows(query, position, name).stream()
                         .findFirst()
                         .orElseThrow(() ->
                                 new IllegalStateException("subscription " + name + " was dropped"));
@@ -177,9 +316,7 @@ final class Replication {
     /// Drops the parts that exist.
     void drop() throws SQLException {
         target.execute("DROP SUBSCRIPTION IF EXISTS " + name);
-        source.rows(
-                "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = ?",
-                name);
+        source.dropSlot(name);
         source.execute("DROP PUBLICATION IF EXISTS " + name + ", " + inserts);
     }
 }

@@ -1,5 +1,7 @@
 package io.quorate.server.migrate;
 
+import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.SqlClient;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;

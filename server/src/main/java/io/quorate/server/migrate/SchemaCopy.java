@@ -1,6 +1,9 @@
 package io.quorate.server.migrate;
 
 import io.quorate.server.migrate.Findings.Kind;
+import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.SqlClient;
+import io.quorate.server.migrate.side.Target;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -76,11 +79,12 @@ final class SchemaCopy {
                 schema.statements().stream()
                         .dropWhile(each -> !each.startsWith("CREATE DATABASE "))
                         .filter(each -> !late.contains(each))
+                        .filter(each -> !Dump.isMigrationRecord(each))
                         .filter(each -> !each.startsWith("SET client_min_messages "))
                         .toList();
         try (SqlClient client = target.connect()) {
             String creation =
-                    renamed(statements.getFirst(), name)
+                    Dump.renamed(statements.getFirst(), name)
                             .replaceFirst(" ENCODING = '\\w+'", " ENCODING = 'UTF8'");
             if (!findings.attempt(client, creation, statements.getFirst())) {
                 client.execute(
@@ -95,21 +99,13 @@ final class SchemaCopy {
                 if (role != null && Dump.unquoted(role).equals(user)) {
                     findings.add(Kind.NOTE, KEPT_ROLE, role);
                 } else {
-                    findings.attempt(client, renamed(statements.get(i), name), statements.get(i));
+                    findings.attempt(
+                            client, Dump.renamed(statements.get(i), name), statements.get(i));
                 }
                 if (i % STATEMENTS_PER_REPORT == 0) {
                     out.accept("Schema: %d of %d statements".formatted(i, statements.size()));
                 }
             }
         }
-    }
-
-    private static String renamed(String statement, String database) {
-        Matcher subject = Dump.ON_DATABASE.matcher(statement);
-        return subject.lookingAt()
-                ? statement.substring(0, subject.start("name"))
-                        + SqlClient.identifier(database)
-                        + statement.substring(subject.end())
-                : statement;
     }
 }

@@ -1,12 +1,14 @@
 package io.quorate.server.migrate;
 
 import io.quorate.server.migrate.Findings.Kind;
+import io.quorate.server.migrate.side.SourceTable;
+import io.quorate.server.migrate.side.SqlClient;
 import java.sql.SQLException;
 import java.util.List;
 
 /// Finds what a dump of the schema does not show: settings, privileges, and data that the stream does not carry.
 final class SourceChecks {
-    static final String READS_PASSWORDS =
+    private static final String READS_PASSWORDS =
             "SELECT 1 WHERE has_table_privilege('pg_authid', 'SELECT')";
 
     private static final int ROW_BYTES_MAX = 16 << 20;
@@ -70,8 +72,12 @@ final class SourceChecks {
                             "SELECT name FROM relation WHERE relkind = 'm' AND relispopulated"),
                     new Rule(
                             Kind.NOTE,
-                            "finish copies large objects while the application is stopped",
+                            "finish hashes all large objects while the application is stopped, and copies those that have changed",
                             "SELECT count(*) || ' objects' FROM pg_largeobject_metadata HAVING count(*) > 0"),
+                    new Rule(
+                            Kind.NOTE,
+                            "the trigger would fire for copied rows, so it is an ordinary trigger in the target until finish",
+                            "SELECT format('%I on %s', tgname, name) FROM relation r JOIN pg_trigger ON tgrelid = r.oid WHERE tgenabled IN ('A', 'R')"),
                     new Rule(
                             Kind.NOTE,
                             "the index of an exclusion constraint does not narrow searches by && or @>; add a GiST index for them",
@@ -82,11 +88,10 @@ final class SourceChecks {
                             "SELECT rolname FROM pg_roles WHERE rolcreaterole AND NOT rolsuper AND current_setting('server_version_num')::int >= 160000"),
                     new Rule(
                             Kind.NOTE,
-                            "constraints, triggers or functions may prevent a bulk load, and one transaction holds about five million keys per 2 GiB of heap",
+                            "constraints or functions may prevent a bulk load, and one transaction holds about five million keys per 2 GiB of heap",
                             """
                             SELECT name FROM relation r WHERE relkind = 'r' AND reltuples > 500000 AND (
                                 EXISTS (SELECT FROM pg_index WHERE indrelid = r.oid AND (indisexclusion OR NOT indimmediate))
-                                OR EXISTS (SELECT FROM pg_trigger WHERE tgrelid = r.oid AND tgenabled IN ('A', 'R'))
                                 OR EXISTS (SELECT FROM pg_depend part JOIN pg_depend called USING (classid, objid)
                                     WHERE part.refobjid = r.oid AND called.refclassid = 'pg_proc'::regclass
                                         AND classid::regclass::text IN ('pg_class', 'pg_constraint', 'pg_attrdef')))

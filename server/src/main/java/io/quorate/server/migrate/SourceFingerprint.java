@@ -1,15 +1,32 @@
 package io.quorate.server.migrate;
 
+import io.quorate.server.migrate.side.Checksum;
+import io.quorate.server.migrate.side.DatabaseSetting;
+import io.quorate.server.migrate.side.SqlClient;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The source as it was when `finish` found both sides equal. It is kept as a setting of the target database, so that a repeated
 /// `finish` can check the source after the application has begun to write in the target.
 ///
 /// @param identity see [#identityOf]
-/// @param dataDigest of the rows, sequences and large objects
-record SourceFingerprint(String identity, String dataDigest) {
-    private static final String SETTING = "quorate_migrate.source";
+/// @param digest of the sequences and large objects
+/// @param targetTime a value for AS OF SYSTEM TIME, at which the target had the source's rows
+record SourceFingerprint(String identity, String digest, String targetTime) {
+    static SourceFingerprint take(Direction sides, String largeObjects) throws SQLException {
+        return new SourceFingerprint(
+                identityOf(sides.source()),
+                digestOf(sides.source(), largeObjects),
+                sides.target().value("SELECT txid_current()"));
+    }
+
+    /// @param largeObjects their [LargeObjectCopy#checksum]
+    static String digestOf(SqlClient source, String largeObjects) throws SQLException {
+        return largeObjects
+                + Checksum.of(Sequences.read(source).stream().map(List::toString).toList());
+    }
 
     /// The server's system identifier, if the user may read it, and the database's oid.
     static String identityOf(SqlClient source) throws SQLException {
@@ -24,19 +41,15 @@ record SourceFingerprint(String identity, String dataDigest) {
     }
 
     /// Null if there is none, as after a migration by 0.4.0.
-    ///
-    /// @param target is connected to the migrated database
-    static @Nullable SourceFingerprint read(SqlClient target) throws SQLException {
-        String[] parts = target.value("SELECT current_setting(?, true)", SETTING).split(" ", -1);
-        return parts.length == 2 ? new SourceFingerprint(parts[0], parts[1]) : null;
+    static @Nullable SourceFingerprint read(SqlClient target, String database) throws SQLException {
+        String[] parts =
+                Objects.requireNonNullElse(DatabaseSetting.SOURCE.read(target, database), "")
+                        .split(" ", -1);
+        return parts.length == 3 ? new SourceFingerprint(parts[0], parts[1], parts[2]) : null;
     }
 
     void write(SqlClient target, String database) throws SQLException {
-        target.execute(
-                "ALTER DATABASE %s SET %s = %s"
-                        .formatted(
-                                SqlClient.identifier(database),
-                                SETTING,
-                                SqlClient.literal(identity + " " + dataDigest)));
+        DatabaseSetting.SOURCE.write(
+                target, database, String.join(" ", identity, digest, targetTime));
     }
 }

@@ -1,8 +1,17 @@
 package io.quorate.server.migrate;
 
+import io.quorate.common.env.Tasks;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.server.migrate.Findings.Kind;
+import io.quorate.server.migrate.rows.TableComparison;
+import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.Source;
+import io.quorate.server.migrate.side.SourceTable;
+import io.quorate.server.migrate.side.SqlClient;
+import io.quorate.server.migrate.side.Target;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import io.quorate.sql.internal.replication.DefaultTimeZone;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,6 +27,10 @@ import java.util.stream.Stream;
 /// notices. So no list of missing features has to be kept.
 final class TrialRun {
     private static final int SAMPLE_ROWS = 100;
+
+    /// The target computes generated columns itself, and may differ in few of their values.
+    private static final int GENERATED_SAMPLE_ROWS = 10_000;
+
     private static final int DELETE_PASSES_MAX = 10;
     private static final String HOST = "127.0.0.1";
     private static final String DATABASE = "migrated";
@@ -30,15 +43,20 @@ final class TrialRun {
                 AND f.setting NOT IN ('C.UTF-8', 'Etc/UTC', 'GMT')
             """;
 
+    private final Tasks tasks;
     private final Source source;
+    private final Consent consent;
     private final Findings findings;
 
-    TrialRun(Source source, Findings findings) {
+    TrialRun(Tasks tasks, Source source, Consent consent, Findings findings) {
+        this.tasks = tasks;
+        this.consent = consent;
         this.source = source;
         this.findings = findings;
     }
 
-    void run(Dump roles, Dump schema, Consumer<String> out) throws SQLException, IOException {
+    void run(Dump roles, Dump schema, Consumer<String> out)
+            throws SQLException, IOException, InterruptedException {
         Path directory = Files.createTempDirectory("quorate-migrate");
         Thread onSignal = new Thread(() -> delete(directory, out));
         Runtime.getRuntime().addShutdownHook(onSignal);
@@ -68,10 +86,8 @@ final class TrialRun {
                     SqlClient to = scratch.connect(DATABASE)) {
                 compareDefaults(from, to);
                 checkBodies(schema, to);
-                for (SourceTable table : SourceTable.all(from)) {
-                    if (to.hasRelation(table.name())) {
-                        copySample(table, scratch);
-                    }
+                for (SourceTable table : SourceTable.shared(from, to)) {
+                    copySample(table, scratch);
                 }
                 for (String statement : schema.afterRows()) {
                     findings.attempt(to, statement, statement);
@@ -100,8 +116,10 @@ final class TrialRun {
     }
 
     private void compareDefaults(SqlClient from, SqlClient to) throws SQLException {
-        if (!from.exists(
-                "SELECT 1 WHERE has_function_privilege('pg_show_all_file_settings()', 'EXECUTE')")) {
+        if (from.isQuorate()) {
+            return;
+        }
+        if (!from.exists(DefaultTimeZone.READS_FILES)) {
             findings.add(
                     Kind.NOTE,
                     "the source's user cannot read server-wide settings such as TimeZone, which are not moved",
@@ -121,28 +139,69 @@ final class TrialRun {
         }
     }
 
-    /// A dump creates routines without checking their bodies.
+    /// A dump creates routines without checking their bodies. A body may rely on its caller's `search_path` and temporary tables.
     private void checkBodies(Dump schema, SqlClient to) throws SQLException {
         to.execute("RESET search_path; SET check_function_bodies = on");
+        to.execute(
+                "SELECT set_config('search_path', concat_ws(', ', nullif(current_setting('search_path'), ''), string_agg(quote_ident(nspname), ', ')), false) FROM pg_namespace WHERE nspname !~ '^pg_'");
         for (String statement : schema.statements()) {
             if (statement.startsWith("CREATE FUNCTION ")
                     || statement.startsWith("CREATE PROCEDURE ")) {
                 try {
                     to.execute(statement.replaceFirst("CREATE", "CREATE OR REPLACE"));
                 } catch (SQLException failure) {
-                    findings.add(Kind.REFUSED, failure, Dump.summary(statement));
+                    boolean lacksOwnTable =
+                            ErrorCode.UNDEFINED_TABLE.sqlState().equals(failure.getSQLState())
+                                    && !SqlClient.messageOf(failure)
+                                            .matches(".*\"(pg_|information_schema).*");
+                    findings.add(
+                            lacksOwnTable ? Kind.NOTE : Kind.REFUSED,
+                            failure,
+                            Dump.summary(statement));
                 }
             }
         }
     }
 
-    private void copySample(SourceTable table, Target scratch) throws SQLException {
+    /// Writes as the table's owner, who like a subscription is limited only in the routines that it may call.
+    private static void beginAsOwner(SourceTable table, SqlClient to) throws SQLException {
+        List<String> names =
+                to.rows(
+                                "SELECT relowner::regrole, relnamespace::regnamespace FROM pg_class WHERE oid = ?::regclass",
+                                table.sqlName())
+                        .getFirst();
+        to.execute(
+                "GRANT USAGE ON SCHEMA %2$s TO %1$s; GRANT INSERT ON %3$s TO %1$s; ALTER TABLE %3$s NO FORCE ROW LEVEL SECURITY"
+                        .formatted(names.get(0), names.get(1), table.sqlName()));
+        to.beginAsSubscriber();
+        to.execute("SET LOCAL ROLE " + names.get(0));
+    }
+
+    private void copySample(SourceTable table, Target scratch)
+            throws SQLException, InterruptedException {
+        String sample =
+                "LIMIT "
+                        + (table.columns().equals(table.writtenColumns())
+                                ? SAMPLE_ROWS
+                                : GENERATED_SAMPLE_ROWS);
         try (SqlClient from = source.connect();
                 SqlClient to = scratch.connect(DATABASE)) {
-            to.execute("SET session_replication_role = replica");
-            if (!table.copy(from, to, Integer.toString(SAMPLE_ROWS))
-                    .equals(table.checksum(to, table.writtenColumns()))) {
-                findings.add(Kind.BLOCKER, "sampled rows read back differently", table.name());
+            // Each reading must find the same sample.
+            from.execute(
+                    "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT set_config(name, '0', true) FROM pg_settings WHERE name = 'max_parallel_workers_per_gather'");
+            from.execute("SET LOCAL enable_indexonlyscan = off");
+            beginAsOwner(table, to);
+            table.copy(from, to, sample);
+            to.execute("COMMIT");
+            if (!consent.acceptsRowsOf(table)) {
+                new TableComparison(tasks, from, to, consent.withoutAcceptedColumns(table))
+                        .of(sample)
+                        .examples()
+                        .forEach(example ->
+                                findings.add(
+                                        Kind.BLOCKER,
+                                        "sampled rows read back differently; --accept-rows TABLE[.COLUMN] accepts that",
+                                        table.name() + ": " + example));
             }
         } catch (SQLException failure) {
             findings.add(Kind.BLOCKER, failure, table.name());

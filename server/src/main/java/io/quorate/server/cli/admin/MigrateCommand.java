@@ -4,17 +4,21 @@ import io.quorate.common.env.MachineTasks;
 import io.quorate.common.env.Turns;
 import io.quorate.server.migrate.Consent;
 import io.quorate.server.migrate.Migration;
-import io.quorate.server.migrate.Source;
-import io.quorate.server.migrate.Target;
+import io.quorate.server.migrate.side.Source;
+import io.quorate.server.migrate.side.Target;
 import io.quorate.tools.ConnectionUrl;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,7 +37,10 @@ import picocli.CommandLine.Spec;
         subcommands = {
             MigrateCommand.Check.class,
             MigrateCommand.Start.class,
-            MigrateCommand.Finish.class
+            MigrateCommand.Verify.class,
+            MigrateCommand.Finish.class,
+            MigrateCommand.Revert.class,
+            MigrateCommand.Detach.class
         })
 public final class MigrateCommand {
     private MigrateCommand() {}
@@ -78,22 +85,46 @@ public final class MigrateCommand {
                 description = "go on although roles may gain rights, as the ACCESS findings list")
         private boolean acceptsWiderAccess;
 
-        Migration migration() throws SQLException {
-            Source from = source();
-            Target to = new Target(cluster.urlOfEachNode(), name == null ? from.database() : name);
+        @Option(
+                names = "--accept",
+                paramLabel = "NAME",
+                description =
+                        "go on although this object or role is refused, missing or defined differently; repeatable")
+        private List<String> accepted = new ArrayList<>();
+
+        @Option(
+                names = "--accept-rows",
+                paramLabel = "NAME",
+                description =
+                        "do not compare the values of this schema.table or schema.table.column; repeatable")
+        private List<String> acceptedRows = new ArrayList<>();
+
+        Target target() {
+            return new Target(cluster.urlOfEachNode(), name == null ? source().database() : name);
+        }
+
+        void print(String line) {
+            Objects.requireNonNull(spec).commandLine().getOut().println(line);
+        }
+
+        Migration migration() {
             return new Migration(
                     new MachineTasks(
                             Turns.ofThisProcess(),
                             broken -> {
                                 throw new IllegalStateException(broken);
                             }),
-                    from,
-                    to,
-                    new Consent(skipsRefused, acceptsWiderAccess),
-                    Objects.requireNonNull(spec).commandLine().getOut()::println);
+                    source(),
+                    target(),
+                    new Consent(
+                            skipsRefused,
+                            acceptsWiderAccess,
+                            Set.copyOf(accepted),
+                            Set.copyOf(acceptedRows)),
+                    this::print);
         }
 
-        private Source source() throws SQLException {
+        private Source source() {
             String usage = "--source is no address like postgresql://user@host:port/database";
             ConnectionUrl url;
             try {
@@ -101,25 +132,56 @@ public final class MigrateCommand {
             } catch (IllegalArgumentException malformed) {
                 throw new IllegalArgumentException(usage, malformed);
             }
-            Matcher host = HOST.matcher(String.join(",", url.hosts()));
-            int port =
-                    !host.matches()
-                            ? 0
-                            : host.group(2) == null
-                                    ? DEFAULT_PORT
-                                    : Integer.parseInt(host.group(2));
-            if (port < 1 || port > 65_535 || url.database().isEmpty()) {
-                throw new IllegalArgumentException(usage);
+            StringJoiner hosts = new StringJoiner(",");
+            StringJoiner ports = new StringJoiner(",");
+            for (String each : url.hosts()) {
+                Matcher host = HOST.matcher(each);
+                int port =
+                        !host.matches()
+                                ? 0
+                                : host.group(2) == null
+                                        ? DEFAULT_PORT
+                                        : Integer.parseInt(host.group(2));
+                if (port < 1 || port > 65_535 || url.database().isEmpty()) {
+                    throw new IllegalArgumentException(usage);
+                }
+                hosts.add(host.group(1).replaceAll("[\\[\\]]", ""));
+                ports.add(Integer.toString(port));
             }
-            Map<String, String> options = new HashMap<>(url.options());
-            options.replaceAll((_, value) -> decoded(value));
+            Map<String, String> options =
+                    new TreeMap<>(
+                            Map.of(
+                                    "host",
+                                    hosts.toString(),
+                                    "port",
+                                    ports.toString(),
+                                    "dbname",
+                                    decoded(url.database())));
+            url.options()
+                    .forEach((option, value) ->
+                            options.put(
+                                    option.replace("channelBinding", "channel_binding"),
+                                    decoded(value)));
             options.computeIfAbsent("password", _ -> System.getenv("QUORATE_SOURCE_PASSWORD"));
-            return new Source(host.group(1), port, decoded(url.database()), options, programs);
+            return Source.of(options, programs);
         }
 
         /// As in libpq, a plus sign stands for itself.
         private static String decoded(String text) {
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+        }
+    }
+
+    /// A step that compares rows.
+    abstract static class ComparingStep extends Step {
+        @Option(
+                names = "--recopy",
+                paramLabel = "NAME",
+                description = "copy this schema.table again; repeatable")
+        private List<String> recopied = new ArrayList<>();
+
+        Set<String> recopied() {
+            return Set.copyOf(recopied);
         }
     }
 
@@ -149,20 +211,81 @@ public final class MigrateCommand {
     }
 
     @Command(
-            name = "finish",
+            name = "verify",
             description =
-                    "Copies sequences and large objects, compares all tables, and ends the subscription.",
+                    "Compares roles, schemas and data while the application runs, and so shortens finish.",
             mixinStandardHelpOptions = true)
-    static final class Finish extends Step {
+    static final class Verify extends ComparingStep {
         @Option(
-                names = "--accept-schema-change",
+                names = "--full",
                 description =
-                        "the source's schema has changed, and the target was changed likewise")
-        private boolean acceptsSchemaChange;
+                        "read all rows, not only those that have changed since the last verify")
+        private boolean readsAll;
 
         @Override
         public Integer call() throws SQLException, IOException, InterruptedException {
-            migration().finish(acceptsSchemaChange);
+            migration().verify(recopied(), readsAll);
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "finish",
+            description =
+                    "Copies what the stream does not carry, compares both sides, and ends the subscription.",
+            mixinStandardHelpOptions = true)
+    static final class Finish extends ComparingStep {
+        @Option(
+                names = "--accept-schema-change",
+                description =
+                        "when repeating a finish that has succeeded, go on although the source's schema has changed since")
+        private boolean acceptsSchemaChange;
+
+        @Option(
+                names = "--reverse",
+                paramLabel = "CONNINFO",
+                arity = "0..1",
+                fallbackValue = "",
+                description =
+                        "let the source follow the new database afterwards, by this connection string or else by --url")
+        private @Nullable String reverse;
+
+        @Override
+        public Integer call() throws SQLException, IOException, InterruptedException {
+            Target target = target();
+            migration()
+                    .finish(
+                            acceptsSchemaChange,
+                            recopied(),
+                            "".equals(reverse)
+                                    ? target.address(target.database()).withPasswords()
+                                    : reverse);
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "revert",
+            description = "Goes back to a PostgreSQL that has followed since finish --reverse.",
+            mixinStandardHelpOptions = true)
+    static final class Revert extends ComparingStep {
+
+        @Override
+        public Integer call() throws SQLException, IOException, InterruptedException {
+            migration().revert(recopied());
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "detach",
+            description = "Ends the reverse stream, or abandons a migration or a standby.",
+            mixinStandardHelpOptions = true)
+    static final class Detach extends Step {
+
+        @Override
+        public Integer call() throws SQLException, IOException, InterruptedException {
+            migration().detach();
             return 0;
         }
     }

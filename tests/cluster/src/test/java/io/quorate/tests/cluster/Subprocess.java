@@ -32,10 +32,29 @@ public final class Subprocess implements AutoCloseable {
     }
 
     public String awaitExit(int status) {
+        assertThat(awaitStatus()).as(this::output).isEqualTo(status);
+        return output();
+    }
+
+    public int awaitStatus() {
         process.onExit().completeOnTimeout(process, EXIT_SECONDS_MAX, TimeUnit.SECONDS).join();
         assertThat(process.isAlive()).as(() -> "the process hangs after:\n" + output()).isFalse();
-        assertThat(process.exitValue()).as(this::output).isEqualTo(status);
-        return output();
+        return process.exitValue();
+    }
+
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /// Sends a signal such as STOP. False if the process has ended.
+    public boolean signal(String name) throws IOException {
+        return isAlive()
+                && new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                                .start()
+                                .onExit()
+                                .join()
+                                .exitValue()
+                        == 0;
     }
 
     public String awaitOutput(String text) {
@@ -57,7 +76,7 @@ public final class Subprocess implements AutoCloseable {
         Files.delete(log);
     }
 
-    private String output() {
+    public String output() {
         try {
             return Files.readString(log);
         } catch (IOException e) {

@@ -9,7 +9,7 @@ import io.quorate.common.env.Turns;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.migrate.Consent;
 import io.quorate.server.migrate.Migration;
-import io.quorate.server.migrate.Target;
+import io.quorate.server.migrate.side.Target;
 import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
@@ -133,8 +133,10 @@ final class MigrateCommandTest {
         assertThat(migrate(1, "finish")).contains("public.shape is missing in the target");
 
         Sql.execute(from, "DROP TABLE shape; CREATE TABLE late AS SELECT 1 AS n");
-        assertThat(migrate(1, "finish")).contains("schema has changed");
-        Sql.execute(to, "CREATE TABLE late (n int); UPDATE item SET price = 1.5 WHERE id = 1");
+        assertThat(migrate(1, "finish")).contains("only the source has CREATE TABLE public.late");
+        Sql.execute(
+                to,
+                "CREATE TABLE late (n int); ALTER TABLE late OWNER TO postgres; UPDATE item SET price = 1.5 WHERE id = 1");
         assertThat(migrate(1, "finish", "--accept-schema-change"))
                 .contains("these tables differ: public.item\n");
         Sql.execute(to, "UPDATE item SET price = 1.50");
@@ -239,11 +241,11 @@ final class MigrateCommandTest {
         String to = nodes.urls().getFirst().replace("/quorate?", "/moved?");
         // A session may report its counters ten seconds late. This one never does.
         String uncounted = "SET track_counts = off; ";
-        assertThat(finishDuring(from, uncounted + "INSERT INTO a VALUES (1)"))
+        assertThat(finishDuring(uncounted + "INSERT INTO a VALUES (1)"))
                 .contains("still written: public.a");
-        assertThat(finishDuring(from, uncounted + "SELECT lo_put(77, 0, 'newer')"))
+        assertThat(finishDuring(uncounted + "SELECT lo_put(77, 0, 'newer')"))
                 .contains("still written: pg_largeobject");
-        assertThat(finishDuring(to, "SELECT lo_put(77, 0, 'x')")).contains("large objects differ");
+        Sql.execute(to, "SELECT lo_put(77, 0, 'overwritten')");
 
         // The state after a command was killed just before it dropped the subscription.
         Sql.execute(
@@ -256,10 +258,10 @@ final class MigrateCommandTest {
     }
 
     /// Runs a write after `finish` has compared the table `a`, and returns the error of `finish`.
-    private String finishDuring(String written, String write) throws SQLException {
+    private String finishDuring(String write) throws SQLException {
         FutureTask<Boolean> writing =
                 new FutureTask<>(() -> {
-                    Sql.execute(written, write);
+                    Sql.execute(from, write);
                     return true;
                 });
         Migration migration =

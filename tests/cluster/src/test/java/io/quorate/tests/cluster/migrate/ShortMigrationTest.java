@@ -29,10 +29,12 @@ final class ShortMigrationTest {
                     "SET track_counts = off; CREATE TABLE t (id serial PRIMARY KEY, n int); INSERT INTO t (n) VALUES (10), (20), (30)");
 
             Subprocess.run(0, source.migrate("postgres", "shop", nodes, "start"));
+            Subprocess.run(0, source.migrate("postgres", "shop", nodes, "verify"));
             Sql.execute(
                     from,
                     "SET track_counts = off; DELETE FROM t WHERE id = 1; UPDATE t SET n = 21 WHERE id = 2; INSERT INTO t (n) VALUES (40)");
-            Subprocess.run(0, source.migrate("postgres", "shop", nodes, "finish"));
+            assertThat(Subprocess.run(0, source.migrate("postgres", "shop", nodes, "finish")))
+                    .contains("public.t is equal, 2 changed rows");
 
             assertThat(Sql.longs(to, "SELECT n FROM t ORDER BY id")).containsExactly(21L, 30L, 40L);
             assertThat(Sql.longs(to, "INSERT INTO t (n) VALUES (50) RETURNING id"))

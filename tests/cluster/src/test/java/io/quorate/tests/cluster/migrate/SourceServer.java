@@ -1,7 +1,7 @@
 package io.quorate.tests.cluster.migrate;
 
 import io.quorate.server.cli.QuorateCommand;
-import io.quorate.server.migrate.Source;
+import io.quorate.server.migrate.side.Source;
 import io.quorate.testing.Prerequisite;
 import io.quorate.tests.cluster.Subprocess;
 import io.quorate.tools.ConnectionUrl;
@@ -13,10 +13,10 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// A PostgreSQL on a free loopback port, whose superuser `postgres` needs a password.
@@ -73,13 +73,26 @@ final class SourceServer implements AutoCloseable {
                 .formatted(port, encoded(database), encoded(PASSWORD));
     }
 
-    Source database(String name) throws SQLException {
-        return new Source(
-                "127.0.0.1",
-                port,
-                name,
-                Map.of("user", "postgres", "password", PASSWORD),
-                programs);
+    Source database(String name) {
+        return database(name, Map.of());
+    }
+
+    Source database(String name, Map<String, String> further) {
+        Map<String, String> options =
+                new TreeMap<>(
+                        Map.of(
+                                "host",
+                                "127.0.0.1",
+                                "port",
+                                Integer.toString(port),
+                                "dbname",
+                                name,
+                                "user",
+                                "postgres",
+                                "password",
+                                PASSWORD));
+        options.putAll(further);
+        return Source.of(options, programs);
     }
 
     static String encoded(String text) {

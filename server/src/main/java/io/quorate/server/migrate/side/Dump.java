@@ -1,21 +1,23 @@
-package io.quorate.server.migrate;
+package io.quorate.server.migrate.side;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The statements that `pg_dump` or `pg_dumpall` wrote, without comments and psql's commands. Those programs write keywords
 /// in upper case, and quote any name that has upper case.
-record Dump(List<String> statements) {
+public record Dump(List<String> statements) {
     /// A name as they write it.
-    static final String NAME = "(?:(?:\"[^\"]*+\")++|[a-z0-9_$]++)";
+    public static final String NAME = "(?:(?:\"[^\"]*+\")++|[a-z0-9_$]++)";
 
     /// The start of a statement about the dumped database itself.
-    static final Pattern ON_DATABASE =
+    public static final Pattern ON_DATABASE =
             Pattern.compile(
                     "(?:CREATE|ALTER|ALTER ROLE (?<role>%1$s) IN|(?:COMMENT|(?:GRANT|REVOKE) [A-Z, ]+|SECURITY LABEL FOR %1$s) ON) DATABASE (?<name>%1$s)"
                             .formatted(NAME));
@@ -31,12 +33,24 @@ record Dump(List<String> statements) {
                             .formatted(NAME),
                     Pattern.DOTALL);
 
+    private static final Pattern TRIGGER_STATE =
+            Pattern.compile(
+                    "ALTER TABLE (?:ONLY )?%1$s\\.%1$s (?:DISABLE|ENABLE( ALWAYS| REPLICA)?) TRIGGER (%1$s)"
+                            .formatted(NAME));
+
+    /// A name that is no part of a keyword, with its schema if it has one.
+    private static final Pattern SUBJECT =
+            Pattern.compile("(?<!\\w)%1$s(\\.%1$s)?".formatted(NAME));
+
+    private static final Pattern MIGRATION_RECORD =
+            Pattern.compile("ALTER DATABASE %s SET \"?quorate_migrate\\.".formatted(NAME));
+
     private static final Pattern SCRAM_KEYS =
             Pattern.compile("( PASSWORD 'SCRAM-SHA-256\\$[^$']+\\$)[^:']+:[^']+");
 
     private static final int SUMMARY_CHARACTERS_MAX = 120;
 
-    static Dump parse(String script) {
+    public static Dump parse(String script) {
         List<String> statements = new ArrayList<>();
         Matcher tokens = TOKEN.matcher(script);
         int start = -1;
@@ -65,8 +79,9 @@ record Dump(List<String> statements) {
         return new Dump(List.copyOf(statements));
     }
 
-    /// The statements that must follow the rows: NOT VALID checks, which old rows may violate, and their comments.
-    List<String> afterRows() {
+    /// The statements that must follow the rows: NOT VALID checks, which old rows may violate, with their comments, and the
+    /// states of triggers that would fire for streamed rows.
+    public List<String> afterRows() {
         List<String> late = new ArrayList<>();
         for (String statement : statements) {
             Matcher check = UNVALIDATED_CHECK.matcher(statement);
@@ -81,11 +96,22 @@ record Dump(List<String> statements) {
                 statements.stream().filter(each -> each.startsWith(comment)).forEach(late::add);
             }
         }
+        List<Matcher> states =
+                statements.stream().map(TRIGGER_STATE::matcher).filter(Matcher::matches).toList();
+        // The statement for a partition must still follow that for its parent.
+        Set<String> firing =
+                states.stream()
+                        .filter(state -> state.group(1) != null)
+                        .map(state -> state.group(2))
+                        .collect(Collectors.toSet());
+        states.stream()
+                .filter(state -> firing.contains(state.group(2)))
+                .forEach(state -> late.add(state.group()));
         return late;
     }
 
     /// Replaces the keys of SCRAM verifiers by zeros, which no password matches.
-    Dump withoutScramKeys() {
+    public Dump withoutScramKeys() {
         String zeros = Base64.getEncoder().encodeToString(new byte[32]);
         return new Dump(
                 statements.stream()
@@ -95,21 +121,57 @@ record Dump(List<String> statements) {
     }
 
     /// Leaves out the settings and privileges of the database, which operators change to stop its writers.
-    String digest() {
-        Checksum checksum = new Checksum();
-        statements.stream()
+    public List<String> definitions() {
+        return statements.stream()
                 .filter(each ->
                         !each.startsWith("SET ")
                                 && !each.startsWith("SELECT ")
                                 && !ON_DATABASE.matcher(each).lookingAt())
-                .forEach(each ->
-                        checksum.add(
-                                (each.replace('\n', ' ') + "\n").getBytes(StandardCharsets.UTF_8)));
-        return checksum.total().hash();
+                .toList();
+    }
+
+    public String digest() {
+        return Checksum.of(definitions());
+    }
+
+    /// The settings and privileges of the database, as for one of another name.
+    public List<String> databaseProperties(String database) {
+        return statements.stream()
+                .filter(each ->
+                        ON_DATABASE.matcher(each).lookingAt()
+                                && !each.startsWith("CREATE ")
+                                && !isMigrationRecord(each))
+                .map(each -> renamed(each, database))
+                .toList();
+    }
+
+    /// Whether a statement sets a [DatabaseSetting] of the migration that made the dumped database.
+    public static boolean isMigrationRecord(String statement) {
+        return MIGRATION_RECORD.matcher(statement).lookingAt();
+    }
+
+    public static String renamed(String statement, String database) {
+        Matcher subject = ON_DATABASE.matcher(statement);
+        return subject.lookingAt()
+                ? statement.substring(0, subject.start("name"))
+                        + SqlClient.identifier(database)
+                        + statement.substring(subject.end())
+                : statement;
+    }
+
+    /// The object that a statement is about: its first name with a schema, or else its first name. So an index, a trigger or a grant
+    /// counts as a part of its table.
+    public static String subject(String statement) {
+        String start = summary(statement);
+        List<MatchResult> names = SUBJECT.matcher(start).results().toList();
+        return Stream.concat(names.stream().filter(name -> name.group(1) != null), names.stream())
+                .map(MatchResult::group)
+                .findFirst()
+                .orElse(start);
     }
 
     /// The start of a statement, up to its first string, which may be a password.
-    static String summary(String statement) {
+    public static String summary(String statement) {
         int end =
                 TOKEN.matcher(statement)
                         .results()
@@ -124,7 +186,7 @@ record Dump(List<String> statements) {
                 + (end < statement.length() ? " ..." : "");
     }
 
-    static String unquoted(String name) {
+    public static String unquoted(String name) {
         return name.startsWith("\"")
                 ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
                 : name;

@@ -1,4 +1,4 @@
-package io.quorate.server.migrate;
+package io.quorate.server.migrate.side;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,6 +30,18 @@ final class DumpTest {
                 .isEqualTo(statements);
         assertThatThrownBy(() -> Dump.parse("CREATE TABLE t ("))
                 .hasMessageContaining("ends inside");
+    }
+
+    @Test
+    void aStatementIsAcceptedByTheNameOfItsObject() {
+        assertThat(
+                        Stream.of(
+                                        "CREATE INDEX i ON public.\"T.x\" USING btree (a)",
+                                        "GRANT SELECT(a) ON TABLE s.t TO r",
+                                        "CREATE EXTENSION IF NOT EXISTS postgis WITH SCHEMA public",
+                                        "ALTER ROLE r PASSWORD 'a.b'")
+                                .map(Dump::subject))
+                .containsExactly("public.\"T.x\"", "s.t", "postgis", "r");
     }
 
     @Test

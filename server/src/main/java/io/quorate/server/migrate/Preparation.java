@@ -1,0 +1,141 @@
+package io.quorate.server.migrate;
+
+import io.quorate.common.env.Tasks;
+import io.quorate.server.migrate.Findings.Kind;
+import io.quorate.server.migrate.side.DatabaseSetting;
+import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.Source;
+import io.quorate.server.migrate.side.SqlClient;
+import io.quorate.server.migrate.side.Target;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.function.Consumer;
+
+/// Checks both sides, and creates the roles and the empty database.
+record Preparation(
+        Tasks tasks, Source source, Target target, Consent consent, Consumer<String> out) {
+
+    /// Reports the findings, and tells whether [#database] can run. It changes neither side.
+    boolean check() throws SQLException, InterruptedException {
+        Findings findings = new Findings();
+        try (SqlClient from = source.connect()) {
+            try (SqlClient cluster = target.connect()) {
+                checkTarget(from, cluster, findings);
+                SharedRoles.check(from, cluster, findings);
+            } catch (SQLException failure) {
+                findings.add(
+                        SqlClient.isTransient(failure.getSQLState()) ? Kind.NOTE : Kind.BLOCKER,
+                        "the target was not checked",
+                        SqlClient.messageOf(failure));
+            }
+            checkSource(from, findings);
+        }
+        findings.print(out);
+        return findings.allowMigration(consent);
+    }
+
+    /// Creates the database, unless an earlier run has.
+    void database(SqlClient from, SqlClient cluster)
+            throws SQLException, IOException, InterruptedException {
+        Findings findings = new Findings();
+        checkTarget(from, cluster, findings);
+        requireAllowed(findings);
+        if (MigrationState.read(cluster, target.database()) == null) {
+            createDatabase(from, cluster, findings);
+        }
+    }
+
+    private void checkTarget(SqlClient from, SqlClient cluster, Findings findings)
+            throws SQLException {
+        if (!cluster.isQuorate()) {
+            findings.add(
+                    Kind.BLOCKER,
+                    "the target must be a Quorate with subscriptions",
+                    cluster.value("SELECT version()"));
+        }
+        cluster.column("SELECT rolname FROM pg_roles WHERE rolname = current_user AND NOT rolsuper")
+                .forEach(user ->
+                        findings.add(Kind.BLOCKER, "the target's user must be a superuser", user));
+        if (cluster.exists("SELECT 1 FROM pg_database WHERE datname = ?", target.database())
+                && !isResumable(from, cluster)) {
+            findings.add(
+                    Kind.BLOCKER,
+                    "the database exists in the target; drop it, or choose another name with --as",
+                    target.database());
+        }
+    }
+
+    /// Whether the target database belongs to an unfinished migration that this source can continue.
+    private boolean isResumable(SqlClient from, SqlClient cluster) throws SQLException {
+        MigrationState state = MigrationState.read(cluster, target.database());
+        if (state == null) {
+            return false;
+        }
+        try (SqlClient to = target.connect(target.database())) {
+            Move move = new Move(tasks, source, target, from, to, state, consent, out);
+            Replication replication = move.replication();
+            return !move.isFinished() && (!replication.exists() || replication.isPublished());
+        }
+    }
+
+    private void checkSource(SqlClient from, Findings findings)
+            throws SQLException, InterruptedException {
+        out.accept("Checking the source's settings and tables");
+        SourceChecks.run(from, findings);
+        out.accept("Loading its roles, its schema and some rows into a scratch node");
+        try {
+            new TrialRun(tasks, source, consent, findings)
+                    .run(source.roles(from), source.schema(), out);
+        } catch (IOException failure) {
+            String.valueOf(failure.getMessage())
+                    .lines()
+                    .forEach(
+                            line -> findings.add(Kind.BLOCKER, "the schema was not checked", line));
+        }
+    }
+
+    private void createDatabase(SqlClient from, SqlClient cluster, Findings findings)
+            throws SQLException, IOException, InterruptedException {
+
+        checkSource(from, findings);
+        SharedRoles.check(from, cluster, findings);
+        requireAllowed(findings);
+
+        out.accept("Copying the roles and the schema");
+        String staging = target.clearStaging(cluster);
+        // They are read first, so that a change during the copy shows later.
+        RoleComparison roles = new RoleComparison(from);
+        Dump schema = source.schema();
+        SchemaCopy copy = new SchemaCopy(target, findings, out);
+        copy.roles(source.roles(from), () -> findings.allowMigration(consent));
+        requireAllowed(findings);
+        copy.database(schema, staging);
+        requireAllowed(findings);
+        roles.record(cluster, staging, findings);
+        DatabaseSetting.SCHEMAS.write(
+                cluster,
+                staging,
+                SchemaComparison.digests(
+                        schema, source.programs().schema(target.address(staging))));
+        findings.print(out);
+
+        MigrationState.of(schema).write(cluster, staging);
+        cluster.execute(
+                "ALTER DATABASE "
+                        + staging
+                        + " RENAME TO "
+                        + SqlClient.identifier(target.database()));
+    }
+
+    private void requireAllowed(Findings findings) {
+        if (!findings.allowMigration(consent)) {
+            findings.print(out);
+            throw new IllegalStateException(
+                    findings.count(Kind.BLOCKER) > 0
+                            ? "the migration has not started; remove the blockers"
+                            : findings.count(Kind.ACCESS) > 0 && !consent.acceptsWiderAccess()
+                                    ? "the migration has not started; resolve the ACCESS findings, or pass --accept-wider-access"
+                                    : "the migration has not started; change the refused objects, or leave them behind with --accept or --skip-refused");
+        }
+    }
+}

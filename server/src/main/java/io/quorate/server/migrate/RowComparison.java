@@ -1,0 +1,203 @@
+package io.quorate.server.migrate;
+
+import io.quorate.server.migrate.rows.ChangeTracker;
+import io.quorate.server.migrate.rows.ChangedKeys;
+import io.quorate.server.migrate.rows.RowKey;
+import io.quorate.server.migrate.rows.TableComparison;
+import io.quorate.server.migrate.side.SourceTable;
+import io.quorate.server.migrate.side.SqlClient;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// Compares the rows of all tables. Of a table that [ChangeTracker] lists as verified, it reads only the keys that have changed.
+final class RowComparison {
+    private static final String SNAPSHOT =
+            "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; SELECT count(*) FROM pg_database; SAVEPOINT unlocked";
+
+    private final Direction sides;
+    private final List<SourceTable> tables = new ArrayList<>();
+    private final ChangedKeys changed;
+    private final List<String> different = new ArrayList<>();
+    private Map<String, String> signatures = Map.of();
+    private Set<String> verified = Set.of();
+    private int reported;
+
+    /// @param scope says which rows were read
+    private record Outcome(TableComparison.Result result, String scope) {}
+
+    RowComparison(Direction sides) throws SQLException {
+        this.sides = sides;
+        Set<String> present = SourceTable.bySqlName(sides.target()).keySet();
+        for (SourceTable table : sourceTables()) {
+            if (present.contains(table.sqlName())) {
+                tables.add(table);
+            } else {
+                sides.reportMissing(table.name());
+            }
+        }
+        changed = new ChangedKeys(tables, 0);
+    }
+
+    /// Compares while the source is written, and records the result for the next comparison.
+    ///
+    /// The source's snapshot lies between two states of the target: that at `start`, and the target's snapshot. A key that the target
+    /// has not changed between them must therefore be equal in both snapshots. The other keys stay in the slot.
+    void whileWritten(Move move) throws SQLException, InterruptedException {
+        ChangeTracker tracker = move.tracker();
+        track(tracker);
+        move.replication().catchUp();
+        long start = tracker.position();
+        ChangedKeys inFlight = new ChangedKeys(tables, start);
+        List<String> equal = new ArrayList<>();
+        try (SqlClient from = move.source().connect();
+                SqlClient to = move.target().connect(move.target().database())) {
+            from.execute(SNAPSHOT);
+            move.replication().catchUp();
+            to.execute(SNAPSHOT);
+            tracker.readInto(changed, inFlight);
+            for (SourceTable table : tables) {
+                String signature = signatures.get(table.sqlName());
+                Set<RowKey> excluded = inFlight.of(table);
+                if (signature == null) {
+                    report(table, "is not streamed completely; the last step reads all its rows");
+                } else if (sides.consent().acceptsRowsOf(table)) {
+                    report(table, "is accepted, and NOT compared");
+                } else {
+                    Outcome outcome = excluded == null ? null : compare(table, from, to, excluded);
+                    from.execute("ROLLBACK TO unlocked");
+                    // In PostgreSQL, a table that was rewritten after a snapshot looks empty in it.
+                    if (outcome == null
+                            || (!outcome.result.isEqual() && !sourceTables().contains(table))) {
+                        report(
+                                table,
+                                "changed as a whole meanwhile; the next comparison reads all its rows");
+                    } else if (report(table, outcome)) {
+                        equal.add(signature);
+                    }
+                }
+            }
+        }
+        tracker.advance(equal, start);
+    }
+
+    /// Lets [#whileLocked] build on an earlier comparison, if there is one. The stream must have caught up.
+    void resume(ChangeTracker tracker) throws SQLException {
+        if (tracker.isActive()) {
+            track(tracker);
+            tracker.readInto(changed);
+        } else {
+            tracker.drop();
+        }
+    }
+
+    /// Compares while the source is locked. A table that is not streamed completely, or is named, is copied again if it differs.
+    ///
+    /// @param isCopied whether a table may be copied
+    void whileLocked(SourceLock lock, Predicate<SourceTable> isCopied)
+            throws SQLException, InterruptedException {
+        for (SourceTable table : tables) {
+            lock.requireHeld();
+            if (sides.consent().acceptsRowsOf(table)) {
+                if (isCopied.test(table)) {
+                    replaceRows(table);
+                }
+                report(table, "is accepted, and NOT compared");
+                continue;
+            }
+            Outcome outcome = compare(table, sides.source(), sides.target(), Set.of());
+            boolean mayDiffer =
+                    !outcome.result.isEqual()
+                            || !table.columns().containsAll(table.writtenColumns());
+            if (mayDiffer && isCopied.test(table)) {
+                replaceRows(table);
+                outcome =
+                        new Outcome(
+                                new TableComparison(
+                                                sides.tasks(),
+                                                sides.source(),
+                                                sides.target(),
+                                                table)
+                                        .of(""),
+                                "rows");
+            }
+            report(table, outcome);
+        }
+    }
+
+    boolean isEqual() {
+        return different.isEmpty();
+    }
+
+    void requireEqual() {
+        if (!isEqual()) {
+            throw new IllegalStateException(
+                    "these tables differ: "
+                            + String.join(", ", different)
+                            + "\nThe subscription still runs. Correct their rows, copy a table again with --recopy TABLE, or pass --accept-rows TABLE[.COLUMN].");
+        }
+    }
+
+    private List<SourceTable> sourceTables() throws SQLException {
+        return SourceTable.all(sides.source()).stream()
+                .map(sides.consent()::withoutAcceptedColumns)
+                .toList();
+    }
+
+    private void track(ChangeTracker tracker) throws SQLException {
+        tracker.start(sides.source(), tables);
+        signatures = tracker.signatures(sides.source(), tables);
+        verified = tracker.verified();
+    }
+
+    private Outcome compare(SourceTable table, SqlClient from, SqlClient to, Set<RowKey> excluded)
+            throws SQLException, InterruptedException {
+        TableComparison comparison = new TableComparison(sides.tasks(), from, to, table);
+        String signature = signatures.get(table.sqlName());
+        Set<RowKey> keys =
+                signature != null && verified.contains(signature) ? changed.of(table) : null;
+        if (keys == null || !(keys.isEmpty() || table.hasKeyLookup())) {
+            return new Outcome(comparison.ofAllExcept(excluded), "rows");
+        }
+        return new Outcome(
+                comparison.ofKeys(keys.stream().filter(key -> !excluded.contains(key)).toList()),
+                "changed rows");
+    }
+
+    /// Returns whether the table is equal.
+    private boolean report(SourceTable table, Outcome outcome) {
+        TableComparison.Result result = outcome.result;
+        if (result.isEqual()) {
+            report(table, "is equal, %,d %s".formatted(result.sourceRows(), outcome.scope));
+        } else {
+            different.add(table.name());
+            report(
+                    table,
+                    "DIFFERS, %,d %s in the source and %,d in the target"
+                            .formatted(result.sourceRows(), outcome.scope, result.targetRows()));
+            result.examples().forEach(example -> sides.out().accept("    " + example));
+        }
+        return result.isEqual();
+    }
+
+    private void report(SourceTable table, String verdict) {
+        sides.out()
+                .accept(
+                        "Table %d of %d: %s %s"
+                                .formatted(++reported, tables.size(), table.name(), verdict));
+    }
+
+    /// TRUNCATE makes the copy a bulk load.
+    private void replaceRows(SourceTable table) throws SQLException {
+        sides.out().accept("Copying " + table.name());
+        SqlClient target = sides.target();
+        String emptying = table.isReferencedIn(target) ? "DELETE FROM ONLY " : "TRUNCATE ONLY ";
+        target.beginAsSubscriber();
+        target.execute(emptying + table.sqlName());
+        table.copy(sides.source(), target, "");
+        target.execute("COMMIT");
+    }
+}

@@ -1,0 +1,100 @@
+package io.quorate.server.migrate;
+
+import io.quorate.server.migrate.side.SourceTable;
+import io.quorate.server.migrate.side.SqlClient;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Reads and sets sequences, which no stream carries.
+final class Sequences {
+    private static final int SEQUENCES_PER_QUERY = 100;
+
+    /// Each sequence with its direction and bounds, and with each integer column that owns it or has it as its default.
+    private static final String COLUMNS =
+            SourceTable.RELATIONS
+                    + """
+                    , used AS (
+                        SELECT objid AS sequence, refobjid AS relation, refobjsubid AS number FROM pg_depend
+                        WHERE classid = 'pg_class'::regclass AND refclassid = classid AND deptype IN ('a', 'i')
+                        UNION SELECT seqrelid, adrelid, adnum FROM pg_sequence
+                        JOIN pg_attrdef ON pg_get_expr(adbin, adrelid) = format('nextval(%L::regclass)', seqrelid::regclass))
+                    SELECT name, (seqincrement > 0)::text, seqmin, seqmax, attrelid::regclass, quote_ident(attname)
+                    FROM relation s JOIN pg_sequence ON seqrelid = s.oid LEFT JOIN used ON used.sequence = s.oid
+                    LEFT JOIN pg_attribute ON attrelid = used.relation AND attnum = used.number AND atttypid::regtype::text IN ('smallint', 'integer', 'bigint', 'numeric')
+                    """;
+
+    private Sequences() {}
+
+    /// The arguments of `setval` for each sequence.
+    static List<List<String>> read(SqlClient side) throws SQLException {
+        List<String> names =
+                side.column(
+                        SourceTable.RELATIONS + "SELECT name FROM relation WHERE relkind = 'S'");
+        List<List<String>> sequences = new ArrayList<>();
+        for (int from = 0; from < names.size(); from += SEQUENCES_PER_QUERY) {
+            sequences.addAll(
+                    side.rows(
+                            names
+                                    .subList(
+                                            from,
+                                            Math.min(names.size(), from + SEQUENCES_PER_QUERY))
+                                    .stream()
+                                    .map(name ->
+                                            "SELECT %s, last_value, is_called::text FROM %s"
+                                                    .formatted(SqlClient.literal(name), name))
+                                    .collect(Collectors.joining(" UNION ALL "))));
+        }
+        return sequences;
+    }
+
+    /// Sets the sequences that differ.
+    static void copy(Direction sides) throws SQLException {
+        Set<List<String>> present = Set.copyOf(read(sides.target()));
+        for (List<String> sequence : read(sides.source())) {
+            if (present.contains(sequence)) {
+                continue;
+            }
+            if (sides.target()
+                    .value("SELECT setval(to_regclass(?), ?::int8, ?::boolean)", sequence.toArray())
+                    .isEmpty()) {
+                sides.reportMissing(sequence.get(0));
+            } else {
+                sides.out()
+                        .accept(
+                                "Sequence %s is set to %s"
+                                        .formatted(sequence.get(0), sequence.get(1)));
+            }
+        }
+        sides.out().accept("Sequences are set");
+    }
+
+    /// Moves each sequence past the values in its columns, and returns those that have no such column.
+    static Set<String> advancePastRows(SqlClient side) throws SQLException {
+        Set<String> unknown = new TreeSet<>();
+        for (List<String> use : side.rows(COLUMNS)) {
+            String name = use.get(0);
+            boolean ascends = Boolean.parseBoolean(use.get(1));
+            if (use.get(4).isEmpty()) {
+                unknown.add(name);
+            } else {
+                String last =
+                        "SELECT %s(%s)::int8 FROM %s WHERE %2$s BETWEEN %s AND %s"
+                                .formatted(
+                                        ascends ? "max" : "min",
+                                        use.get(5),
+                                        use.get(4),
+                                        use.get(2),
+                                        use.get(3));
+                side.rows(
+                        "SELECT setval(?::regclass, n) FROM (%s) used (n), %s s WHERE n %s last_value"
+                                .formatted(last, name, ascends ? ">=" : "<="),
+                        name);
+            }
+        }
+        return unknown;
+    }
+}

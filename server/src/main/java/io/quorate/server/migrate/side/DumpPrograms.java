@@ -1,0 +1,66 @@
+package io.quorate.server.migrate.side;
+
+import io.quorate.sql.internal.replication.ConnectionString;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Runs `pg_dump` and `pg_dumpall` against either side.
+///
+/// @param directory null to search the `PATH`
+public record DumpPrograms(@Nullable Path directory) {
+    public Dump schema(ConnectionString server) throws IOException, InterruptedException {
+        return run(
+                "pg_dump",
+                server,
+                List.of(
+                        "--schema-only",
+                        "--create",
+                        "--lock-wait-timeout=" + Source.LOCK_WAIT_MILLIS,
+                        "--no-publications",
+                        "--no-subscriptions",
+                        "--no-tablespaces"));
+    }
+
+    Dump run(String program, ConnectionString server, List<String> arguments)
+            throws IOException, InterruptedException {
+        Map<String, String> options = new TreeMap<>(server.options());
+        options.merge(
+                "options", " -c standard_conforming_strings=on -c TimeZone=UTC", String::concat);
+        options.remove("application_name");
+        ProcessBuilder builder =
+                new ProcessBuilder(
+                        directory == null ? program : directory.resolve(program).toString(),
+                        "--no-password",
+                        "--encoding=UTF8",
+                        "--dbname=" + new ConnectionString(options));
+        builder.command().addAll(arguments);
+        // The caller's variables may describe the other side.
+        Map<String, String> environment = builder.environment();
+        environment.keySet().removeIf(name -> name.startsWith("PG"));
+        environment.put("PGPASSWORD", options.getOrDefault("password", ""));
+        Path errors = Files.createTempFile("quorate-migrate", ".log");
+        try {
+            Process process = builder.redirectError(errors.toFile()).start();
+            String script =
+                    new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (process.waitFor() != 0) {
+                throw new IOException(
+                        new String(Files.readAllBytes(errors), StandardCharsets.UTF_8).strip());
+            }
+            return Dump.parse(script);
+        } catch (IOException failure) {
+            throw new IOException(
+                    "%s\n%s must be at least as new as the source; --pg-bin names its directory."
+                            .formatted(failure.getMessage(), program),
+                    failure);
+        } finally {
+            Files.delete(errors);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.quorate.server.migrate.side;
+
+import io.quorate.sql.internal.replication.ConnectionString;
+import io.quorate.sql.internal.replication.DriverOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The database to move or to follow, as the JDBC driver, `pg_dump` and a subscription address it.
+public record Source(ConnectionString address, DumpPrograms programs) {
+    /// The longest wait for a lock that keeps neither readers nor writers out.
+    public static final int LOCK_WAIT_MILLIS = 30_000;
+
+    /// The statements that Quorate's dumps of roles leave out.
+    private static final String PASSWORDS =
+            "SELECT format('ALTER ROLE %I PASSWORD %L', usename, passwd) FROM pg_shadow WHERE passwd IS NOT NULL";
+
+    private static final String MEMBERSHIP_OPTIONS =
+            """
+            SELECT format('GRANT %s TO %I WITH INHERIT %s, SET %s', roleid::regrole, rolname, bool_or(inherit_option)::text, bool_or(set_option)::text)
+            FROM pg_auth_members JOIN pg_roles r ON r.oid = member
+            GROUP BY roleid, rolname, rolinherit HAVING bool_or(inherit_option) <> rolinherit OR NOT bool_or(set_option)
+            """;
+
+    /// @param options by libpq's keywords
+    /// @param programs see [DumpPrograms]
+    public static Source of(Map<String, String> options, @Nullable Path programs) {
+        if (options.containsKey("sslpassword")) {
+            throw new IllegalArgumentException(
+                    "--source cannot take sslpassword, because the command line of pg_dump would show it");
+        }
+        return new Source(
+                ConnectionString.parse(new ConnectionString(options).withPasswords()),
+                new DumpPrograms(programs));
+    }
+
+    public String database() {
+        return address.options().getOrDefault("dbname", "");
+    }
+
+    public SqlClient connect() throws SQLException {
+        return SqlClient.open(
+                DriverOptions.url(address), DriverOptions.properties(address), LOCK_WAIT_MILLIS);
+    }
+
+    public Dump schema() throws IOException, InterruptedException {
+        return programs.schema(address);
+    }
+
+    public Dump roles(SqlClient client) throws SQLException, IOException, InterruptedException {
+        boolean withPasswords = client.readsPasswords();
+        List<String> arguments = new ArrayList<>(List.of("--roles-only"));
+        if (!withPasswords) {
+            arguments.add("--no-role-passwords");
+        }
+        // libpq would expand a name that looks like a connection string.
+        if (!database().contains("=")) {
+            arguments.add("--database=" + database());
+        }
+        List<String> statements =
+                new ArrayList<>(programs.run("pg_dumpall", address, arguments).statements());
+        if (client.isQuorate()) {
+            // With one grantor, a membership's options replace those of the dump.
+            statements.replaceAll(each -> each.replaceFirst(" GRANTED BY " + Dump.NAME + "$", ""));
+            statements.addAll(client.column(MEMBERSHIP_OPTIONS));
+            statements.addAll(withPasswords ? client.column(PASSWORDS) : List.of());
+        }
+        return new Dump(statements);
+    }
+}

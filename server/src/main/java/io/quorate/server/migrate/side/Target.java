@@ -1,0 +1,105 @@
+package io.quorate.server.migrate.side;
+
+import io.quorate.sql.internal.replication.ConnectionString;
+import io.quorate.sql.internal.replication.DriverOptions;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.Driver;
+
+/// The cluster that takes the database. A connection goes to the first node that answers.
+public final class Target {
+    private final List<String> urls;
+    private final String database;
+
+    /// @param urls a JDBC URL of an existing database for each node
+    /// @param database the name of the new database
+    public Target(List<String> urls, String database) {
+        if (database.isEmpty() || database.getBytes(StandardCharsets.UTF_8).length > 63) {
+            throw new IllegalArgumentException("a database name has 1 to 63 bytes");
+        }
+        this.urls = List.copyOf(urls);
+        this.database = database;
+    }
+
+    public String database() {
+        return database;
+    }
+
+    /// Connects to the database of the URL.
+    public SqlClient connect() throws SQLException {
+        return connect(null);
+    }
+
+    public SqlClient connect(@Nullable String name) throws SQLException {
+        return connect(name, Map.of());
+    }
+
+    /// Opens a replication connection to the new database.
+    public SqlClient connectToReplicate() throws SQLException {
+        return connect(database, Map.of("replication", "database", "assumeMinServerVersion", "15"));
+    }
+
+    /// A database on all nodes, as libpq addresses it.
+    public ConnectionString address(String name) {
+        List<Properties> nodes = urls.stream().map(Target::parse).toList();
+        Map<String, String> options = DriverOptions.optionsOf(nodes.getFirst());
+        if (nodes.getFirst().getProperty("ssl", "false").matches("(?i)true|")) {
+            options.putIfAbsent("sslmode", "verify-full");
+        }
+        options.put(
+                "host",
+                nodes.stream()
+                        .map(node -> node.getProperty("PGHOST").replaceAll("[\\[\\]]", ""))
+                        .collect(Collectors.joining(",")));
+        options.put(
+                "port",
+                nodes.stream()
+                        .map(node -> node.getProperty("PGPORT"))
+                        .collect(Collectors.joining(",")));
+        options.put("dbname", name);
+        return new ConnectionString(options);
+    }
+
+    /// Drops the staging database if it exists, and returns its name.
+    public String clearStaging(SqlClient cluster) throws SQLException {
+        String staging = cluster.value("SELECT 'quorate_migrate_' || md5(?)", database);
+        cluster.execute("DROP DATABASE IF EXISTS " + staging + " WITH (FORCE)");
+        return staging;
+    }
+
+    private static Properties parse(String url) {
+        return Objects.requireNonNull(Driver.parseURL(url, null), "the URL is the driver's");
+    }
+
+    private SqlClient connect(@Nullable String name, Map<String, String> further)
+            throws SQLException {
+        for (int node = 0; ; node++) {
+            Properties properties = parse(urls.get(node));
+            properties.putAll(further);
+            String url =
+                    "jdbc:postgresql://%s:%s/%s"
+                            .formatted(
+                                    properties.getProperty("PGHOST"),
+                                    properties.getProperty("PGPORT"),
+                                    URLEncoder.encode(
+                                            name == null
+                                                    ? properties.getProperty("PGDBNAME")
+                                                    : name,
+                                            StandardCharsets.UTF_8));
+            try {
+                return SqlClient.open(url, properties, 0);
+            } catch (SQLException failure) {
+                if (node == urls.size() - 1 || !SqlClient.isTransient(failure.getSQLState())) {
+                    throw failure;
+                }
+            }
+        }
+    }
+}

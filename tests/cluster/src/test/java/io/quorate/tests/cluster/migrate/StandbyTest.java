@@ -1,0 +1,157 @@
+package io.quorate.tests.cluster.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.server.cli.QuorateCommand;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Prerequisite;
+import io.quorate.tests.cluster.Await;
+import io.quorate.tests.cluster.Sql;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `quorate standby` between two clusters of one node.
+@LongTier
+final class StandbyTest {
+    private static final String SHOP =
+            """
+            CREATE ROLE staff; CREATE USER clerk PASSWORD 'hush-hush'; GRANT staff TO clerk WITH INHERIT false;
+            CREATE TABLE sale (id serial, day int, PRIMARY KEY (day, id)) PARTITION BY LIST (day); CREATE TABLE sale_1 PARTITION OF sale FOR VALUES IN (1);
+            CREATE TABLE keyless AS VALUES (1), (2); ALTER TABLE keyless ADD CHECK (column1 > 2) NOT VALID; CREATE SEQUENCE ticket;
+            CREATE MATERIALIZED VIEW total AS SELECT count(*) FROM sale; SELECT lo_from_bytea(7, 'old');
+            CREATE FUNCTION one() RETURNS int RETURN 1
+            """;
+
+    private static final String PARTITION =
+            "CREATE TABLE sale_2 PARTITION OF sale FOR VALUES IN (2)";
+
+    private String from;
+    private String to;
+    private String cluster;
+
+    @Test
+    void showsWhatItMissesAndIsPromotedWithoutItsPrimary(@TempDir Path first, @TempDir Path second)
+            throws IOException, SQLException {
+        try (LocalNode standby = new LocalNode(second)) {
+            try (LocalNode primary = new LocalNode(first)) {
+                create(primary, standby);
+                assertThatThrownBy(() -> Sql.execute(to, "DELETE FROM sale"))
+                        .hasMessageContaining("read-only");
+                Sql.execute(
+                        from,
+                        "DELETE FROM keyless WHERE column1 = 1;"
+                                + PARTITION
+                                + "; INSERT INTO sale (day) SELECT 2 FROM generate_series(1, 100)");
+                awaitUnfollowed("public.sale_2 is new");
+                await(
+                        "quorate_internal.metrics WHERE name = 'quorate_sql_subscriptions_incomplete' AND value = 1");
+                assertThat(run(1, "standby", "create"))
+                        .contains("only the source has CREATE TABLE public.sale_2");
+
+                Sql.execute(to, "BEGIN READ WRITE;" + PARTITION + "; COMMIT");
+                run(0, "standby", "create");
+                await("quorate_internal.subscriptions WHERE state = 'streaming'");
+                assertThat(run(0, "migrate", "verify"))
+                        .contains(
+                                "public.sale_2 is equal, 100 rows",
+                                "public.keyless is equal, 1 rows");
+                Sql.execute(
+                        from,
+                        "INSERT INTO sale (day) VALUES (1); CREATE OR REPLACE FUNCTION one() RETURNS int RETURN 2");
+                awaitUnfollowed("public.one has changed");
+                await("sale_1");
+            }
+            assertThat(run(0, "standby", "promote", "--primary-lost"))
+                    .contains(
+                            "NOT BROUGHT: transactions",
+                            "public.one has changed",
+                            "the value of public.ticket")
+                    .doesNotContain("sale_id_seq", "rows of");
+            assertThat(Sql.longs(to, "INSERT INTO sale (day) VALUES (1) RETURNING id"))
+                    .containsExactly(102L);
+            assertThat(
+                            Sql.longs(
+                                    to,
+                                    "SELECT unnest(ARRAY[count, column1, length(lo_get(7))]) FROM total, keyless"))
+                    .containsExactly(101L, 2L, 3L);
+            assertThatThrownBy(() -> Sql.execute(to, "INSERT INTO keyless VALUES (0)"))
+                    .hasMessageContaining("check constraint");
+            assertThat(
+                            Sql.longs(
+                                    to.replace("user=quorate", "user=clerk&password=hush-hush"),
+                                    "SELECT pg_has_role('staff', 'USAGE')::int"))
+                    .containsExactly(0L);
+            await("pg_shadow WHERE usename = 'clerk' AND passwd IS NOT NULL");
+        }
+    }
+
+    @Test
+    void aPlannedPromotionBringsEverything(@TempDir Path first, @TempDir Path second)
+            throws IOException, SQLException {
+        try (LocalNode primary = new LocalNode(first);
+                LocalNode standby = new LocalNode(second)) {
+            create(primary, standby);
+            Sql.execute(
+                    from,
+                    "INSERT INTO sale (day) VALUES (1); SELECT setval('ticket', 41), lo_put(7, 0, 'newer')");
+            run(0, "standby", "promote");
+            assertThat(
+                            Sql.longs(
+                                    to,
+                                    "SELECT unnest(ARRAY[count, nextval('ticket'), length(lo_get(7))]) FROM total"))
+                    .containsExactly(1L, 42L, 5L);
+            assertThat(Sql.longs(from, "SELECT 1 FROM pg_replication_slots")).isEmpty();
+        }
+    }
+
+    private void create(LocalNode primary, LocalNode standby) throws SQLException {
+        from = primary.url("shop");
+        to = standby.url("shop");
+        cluster = standby.url("quorate");
+        Sql.execute(primary.url("quorate"), "CREATE DATABASE shop");
+        Sql.execute(from, SHOP);
+        run(0, "standby", "create");
+    }
+
+    /// Restarts the subscription, which then checks the primary at once.
+    private void awaitUnfollowed(String expected) throws SQLException {
+        Sql.execute(
+                to,
+                "BEGIN READ WRITE; DO $$ BEGIN EXECUTE (SELECT format('ALTER SUBSCRIPTION %s SET (binary = %s)', subname, (NOT subbinary)::text) FROM pg_subscription); END $$; COMMIT");
+        await("quorate_internal.subscriptions WHERE state = 'incomplete'");
+        assertThat(
+                        Sql.longs(
+                                to,
+                                "SELECT (CASE unfollowed WHEN '"
+                                        + expected
+                                        + "' THEN '1' ELSE unfollowed END)::int FROM quorate_internal.subscriptions"))
+                .containsExactly(1L);
+    }
+
+    private void await(String rows) {
+        Await.until(rows, () -> !Sql.longs(to, "SELECT 1 FROM " + rows).isEmpty());
+    }
+
+    private String run(int status, String... command) {
+        StringWriter output = new StringWriter();
+        String[] arguments =
+                Stream.concat(
+                                Stream.of(command),
+                                Stream.of(
+                                        "--source=" + from,
+                                        "--url=" + cluster,
+                                        "--pg-bin=" + Prerequisite.postgres(15).require()))
+                        .toArray(String[]::new);
+        assertThat(QuorateCommand.run(new PrintWriter(output, true), arguments))
+                .as("%s", output)
+                .isEqualTo(status);
+        return output.toString();
+    }
+}

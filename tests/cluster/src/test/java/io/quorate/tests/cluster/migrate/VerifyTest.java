@@ -1,0 +1,385 @@
+package io.quorate.tests.cluster.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.common.env.MachineTasks;
+import io.quorate.common.env.Turns;
+import io.quorate.server.migrate.Consent;
+import io.quorate.server.migrate.Migration;
+import io.quorate.server.migrate.side.Target;
+import io.quorate.testing.LongTier;
+import io.quorate.tests.cluster.Await;
+import io.quorate.tests.cluster.Sql;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The comparison, the source's locks and the way back, from PostgreSQL 15 into one node. Each test moves a database of its own.
+@LongTier
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class VerifyTest {
+    private static final String LEFTOVERS =
+            "SELECT 1 FROM pg_replication_slots WHERE database = current_database() UNION ALL SELECT 2 FROM pg_publication";
+
+    private final StringBuilder printed = new StringBuilder();
+
+    @RegisterExtension
+    final TestExecutionExceptionHandler withOutput =
+            (_, failure) -> {
+                throw new AssertionError(failure + "\nThe last step printed:\n" + printed, failure);
+            };
+
+    private SourceServer source;
+    private LocalNode node;
+    private String database;
+    private String from;
+    private String to;
+    private Map<String, String> options;
+    private Consent consent;
+
+    @FunctionalInterface
+    private interface Action {
+        void run() throws SQLException;
+    }
+
+    @BeforeAll
+    void start(@TempDir Path postgres, @TempDir Path data) throws IOException {
+        source = new SourceServer(postgres, 15);
+        node = new LocalNode(data);
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        try (SourceServer _ = source) {
+            if (node != null) {
+                node.close();
+            }
+        }
+    }
+
+    @Test
+    void namesDefinitionsAndRolesOfEitherSide() throws Exception {
+        create(
+                "definitions",
+                """
+                CREATE ROLE gone LOGIN; CREATE ROLE staff; CREATE USER ann PASSWORD 'a' IN ROLE staff;
+                CREATE TABLE log (day int PRIMARY KEY) PARTITION BY LIST (day); CREATE TABLE log_1 PARTITION OF log FOR VALUES IN (1);
+                CREATE TABLE t (id int PRIMARY KEY, v varchar(9) CHECK (v IN ('a', 'b'))); GRANT SELECT ON t TO ann; INSERT INTO log VALUES (1)
+                """);
+        migration().start();
+        String added =
+                "CREATE TABLE log_2 PARTITION OF log FOR VALUES IN (2); CREATE VIEW v AS SELECT * FROM t WHERE v BETWEEN 'a' AND 'b' AND v IN ('a', 'c') AND id::int8 IN (1, 2);";
+        String others =
+                "DROP TABLE log_1; DROP ROLE gone; REVOKE staff FROM ann; REVOKE ALL ON t FROM ann; ALTER TABLE t ADD n int;";
+        write(added + others + "ALTER ROLE ann PASSWORD 'b'; INSERT INTO log VALUES (2)");
+        Sql.execute(to, "SET ROLE postgres;" + added + "ALTER TABLE t SET (reference)");
+
+        assertThatThrownBy(() -> migration().finish(true))
+                .hasMessageContaining(
+                        "differ: ann, gone, public.log, public.log_1, public.log_pkey, public.t\n");
+        assertThat(printed)
+                .contains(
+                        "only the target has CREATE TABLE public.log_1",
+                        "only the target has GRANT SELECT",
+                        "... n integer",
+                        "gone: only the target has this role",
+                        "its password",
+                        "its membership in staff")
+                .doesNotContain("is locked");
+
+        Sql.execute(to, others);
+        consent = new Consent(false, true, Set.of("ann"), Set.of());
+        assertThat(verify()).contains("Accepted ann", "public.log_2 is equal, 1 rows");
+        migration().finish(false);
+        assertThat(printed).doesNotContain("staging");
+        assertThat(Sql.longs(to, "TABLE log")).containsExactly(2L);
+    }
+
+    @Test
+    void finishReadsWhatHasChangedAndMissesNothing() throws Exception {
+        create(
+                "changes",
+                """
+                CREATE TABLE t (id int, tag text DEFAULT E'a\\t''\\\\', v int, w int, PRIMARY KEY (id, tag)); INSERT INTO t (id, v) SELECT n, n FROM generate_series(1, 2000) n;
+                CREATE TABLE child (id int PRIMARY KEY, tag text, FOREIGN KEY (id, tag) REFERENCES t);
+                CREATE TABLE a (id int PRIMARY KEY, v int); INSERT INTO a VALUES (1, 1); CREATE TABLE b (LIKE a INCLUDING ALL); INSERT INTO b TABLE a;
+                CREATE TABLE keyless AS SELECT 1 AS n; SELECT lo_from_bytea(n, 'old') FROM generate_series(1, 3) n
+                """);
+        migration().start();
+        assertThat(printed).contains("3 compared, 3 copied");
+        Sql.execute(
+                to,
+                "UPDATE t SET w = 0 WHERE id = 5; DELETE FROM t WHERE id = 6; INSERT INTO t VALUES (0, 'x')");
+        assertThatThrownBy(this::verify).hasMessageContaining("these tables differ: public.t\n");
+        assertThat(printed)
+                .containsPattern("=\\(5, .*differs in w")
+                .containsPattern("=\\(6, .*only in the source")
+                .contains(
+                        "(id, tag)=(0, x) is only in the target",
+                        "keyless is not streamed completely");
+        migration().verify(Set.of("public.t"), false);
+
+        // These writes fall between the snapshots of the two sides.
+        migration(
+                        "Subscription:",
+                        () -> {
+                            write("UPDATE t SET v = v + 1 WHERE id = 7");
+                            awaitEqual("SELECT v FROM t WHERE id = 7");
+                        })
+                .verify(Set.of(), true);
+        assertThat(printed).contains("public.t is equal, 1,999 rows");
+
+        write(
+                "UPDATE t SET id = -id WHERE id = 8; ALTER TABLE a ALTER v TYPE int USING 2; UPDATE keyless SET n = 2; SELECT lo_put(1, 0, 'new'), lo_unlink(2)");
+        Sql.execute(to, "UPDATE t SET w = 0 WHERE id = 9");
+        Sql.execute(to, "ALTER TABLE b ALTER v TYPE int USING 2");
+        assertThatThrownBy(() -> migration().finish(false))
+                .hasMessageContaining("differ: public.a, public.b, public.t\n");
+        Sql.execute(to, "UPDATE t SET w = NULL WHERE id = 9");
+        migration().finish(false, Set.of("public.a", "public.b"), null);
+        assertThat(printed)
+                .contains(
+                        "public.t is equal, 3 changed rows",
+                        "public.child is equal, 0 changed rows",
+                        "2 compared, 2 copied or removed");
+        assertThat(
+                        Sql.longs(
+                                to,
+                                "SELECT unnest(ARRAY[a.v, b.v, n, (lo_get(1) = 'new')::int]) FROM a, b, keyless"))
+                .containsExactly(2L, 1L, 2L, 1L);
+        assertThat(Sql.longs(to, LEFTOVERS)).isEmpty();
+        assertThat(Sql.longs(from, LEFTOVERS)).isEmpty();
+    }
+
+    @Test
+    void aSkippedTransactionVoidsTheResult() throws Exception {
+        create("skipped", "CREATE TABLE t (id int PRIMARY KEY)");
+        migration().start();
+        verify();
+        Sql.execute(to, "INSERT INTO t VALUES (1)");
+        write("INSERT INTO t VALUES (1), (2)");
+        Await.until(
+                "the conflict shows",
+                () ->
+                        !Sql.longs(
+                                        to,
+                                        "SELECT 1 FROM quorate_internal.subscriptions WHERE error_lsn IS NOT NULL")
+                                .isEmpty());
+        Sql.execute(
+                to,
+                "DO $$ BEGIN EXECUTE (SELECT format('ALTER SUBSCRIPTION %s SKIP (lsn = %L)', name, error_lsn) FROM quorate_internal.subscriptions); END $$");
+        assertThatThrownBy(() -> migration().finish(false))
+                .hasMessageContaining("differ: public.t\n");
+        assertThat(printed).contains("(id)=(2) is only in the source");
+
+        migration().detach();
+        assertThat(Sql.longs(to, LEFTOVERS)).isEmpty();
+        assertThat(Sql.longs(from, LEFTOVERS)).isEmpty();
+    }
+
+    @Test
+    void renewsThePasswordAndLetsAWriterPass() throws Exception {
+        create(
+                "locks",
+                "CREATE USER mover SUPERUSER PASSWORD 'old'; CREATE TABLE t (id int PRIMARY KEY)");
+        options =
+                Map.of(
+                        "user",
+                        "mover",
+                        "password",
+                        "old",
+                        "hostaddr",
+                        "127.0.0.1",
+                        "keepalives_idle",
+                        "30",
+                        "channel_binding",
+                        "prefer");
+        migration().start();
+        write("ALTER ROLE mover PASSWORD 'new'");
+        write(
+                "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'mover'; INSERT INTO t VALUES (1)");
+        options = Map.of("user", "mover", "password", "new");
+        consent = new Consent(false, true, Set.of("mover"), Set.of());
+
+        // The command itself waits for this write, so only its watcher can release the locks.
+        assertThatThrownBy(() ->
+                        migration(
+                                        "is locked",
+                                        () ->
+                                                write(
+                                                        "SET lock_timeout = '20s'; INSERT INTO t VALUES (2)"))
+                                .finish(false))
+                .hasMessageContaining("still written: public.t");
+        migration().finish(false);
+        assertThat(Sql.longs(to, "TABLE t ORDER BY 1")).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void whatCheckAllowsIsMoved() throws Exception {
+        create(
+                "allowed",
+                """
+                ALTER DATABASE allowed SET TimeZone = 'Europe/Berlin'; SET TimeZone = 'Europe/Berlin';
+                CREATE TABLE shift (begins timestamptz PRIMARY KEY, day date, CHECK (begins::date = day), mark "char" DEFAULT '\\303');
+                INSERT INTO shift VALUES ('2030-01-01 00:30', '2030-01-01');
+                CREATE TABLE person (id int PRIMARY KEY, name text, folded text GENERATED ALWAYS AS (lower(name)) STORED);
+                INSERT INTO person SELECT n, CASE n WHEN 700 THEN 'Émile' END FROM generate_series(1, 1000) n;
+                CREATE TABLE tag (id int PRIMARY KEY); CREATE TABLE post_tag (post int, tag int REFERENCES tag, UNIQUE (post, tag));
+                INSERT INTO tag VALUES (1); INSERT INTO post_tag VALUES (1, 1);
+                CREATE MATERIALIZED VIEW ratio AS SELECT 1 / count(*) AS n FROM post_tag;
+                CREATE ROLE keeper; CREATE SCHEMA vault; CREATE FUNCTION sane(int) RETURNS boolean IMMUTABLE RETURN $1 > 0; REVOKE ALL ON FUNCTION sane FROM PUBLIC;
+                CREATE TABLE vault.log (id int PRIMARY KEY CHECK (sane(id))); ALTER TABLE vault.log OWNER TO keeper; REVOKE INSERT ON vault.log FROM keeper;
+                CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO vault.log VALUES (new.id); RETURN new; END';
+                CREATE TRIGGER audit AFTER INSERT ON tag FOR EACH ROW EXECUTE FUNCTION audit(); ALTER TABLE tag ENABLE ALWAYS TRIGGER audit; INSERT INTO tag VALUES (2);
+                SET check_function_bodies = off; CREATE FUNCTION entries() RETURNS int8 LANGUAGE sql AS 'SELECT count(*) FROM log';
+                CREATE TABLE shape (p point)
+                """);
+        assertThat(migration().check()).isFalse();
+        assertThat(printed)
+                .contains(
+                        "public.person: (id)=(700) differs in folded",
+                        "permission denied for function sane",
+                        "audit on public.tag",
+                        "for --accept: public.shape\n",
+                        "Blockers: 2,");
+
+        write("GRANT EXECUTE ON FUNCTION sane TO keeper");
+        consent = new Consent(false, true, Set.of("public.shape"), Set.of("public.person.folded"));
+        migration().start();
+        write(
+                "SET TimeZone = 'Europe/Berlin'; INSERT INTO shift VALUES ('2030-01-02 00:30', '2030-01-02'); TRUNCATE tag CASCADE; INSERT INTO tag VALUES (3)");
+        migration().finish(false);
+        assertThat(printed)
+                .contains(
+                        "WARNING: public.ratio is stale or unreadable",
+                        "public.shift is equal, 2 rows");
+        Sql.execute(to, "SET session_replication_role = replica; INSERT INTO tag VALUES (4)");
+        assertThat(Sql.longs(to, "TABLE vault.log ORDER BY 1")).containsExactly(2L, 3L, 4L);
+    }
+
+    @Test
+    void theSourceFollowsUntilTheApplicationReturns() throws Exception {
+        create(
+                "back",
+                "CREATE TABLE t (id serial PRIMARY KEY); CREATE TABLE keyless AS VALUES (1), (2); CREATE TABLE document AS SELECT '1'::json AS j");
+        migration().start();
+        migration().finish(false, Set.of(), target().address(database).withPasswords());
+        assertThat(printed).contains("WARNING: public.document has no usable replica identity");
+
+        Sql.execute(
+                to,
+                "SET ROLE postgres; INSERT INTO t DEFAULT VALUES; DELETE FROM keyless WHERE column1 = 1; UPDATE document SET j = '2'; SELECT lo_from_bytea(9, 'new')");
+        awaitEqual("TABLE t UNION ALL TABLE keyless");
+        assertThatThrownBy(() -> migration().finish(false))
+                .hasMessageContaining("the source follows");
+        migration().revert(Set.of());
+        assertThat(
+                        Sql.longs(
+                                from,
+                                "SELECT unnest(ARRAY[nextval('t_id_seq'), j::text::int, length(lo_get(9)), (SELECT count(*) FROM pg_subscription)]) FROM document"))
+                .containsExactly(2L, 2L, 3L, 0L);
+        assertThat(Sql.longs(to, LEFTOVERS)).isEmpty();
+    }
+
+    @Test
+    void aSubscriptionLocksOneTableAtATimeAndUsesEachSidesZone() throws Exception {
+        String tables =
+                "ALTER DATABASE plain SET TimeZone = 'Europe/Berlin'; CREATE TABLE slow (id int PRIMARY KEY); CREATE TABLE t (a %s, b %s);";
+        create(
+                "plain",
+                tables.formatted("timestamp", "timestamptz")
+                        + "INSERT INTO slow VALUES (1); INSERT INTO t VALUES ('1970-01-01 01:00', 'epoch'); CREATE PUBLICATION p FOR ALL TABLES");
+        Sql.execute(node.url("quorate"), "CREATE DATABASE plain");
+        Sql.execute(to, tables.formatted("timestamptz", "timestamp"));
+        try (Connection holder = DriverManager.getConnection(to);
+                Statement statement = holder.createStatement()) {
+            statement.execute("BEGIN; LOCK slow IN SHARE MODE");
+            Sql.execute(
+                    to,
+                    "CREATE SUBSCRIPTION s CONNECTION $$%s$$ PUBLICATION p"
+                            .formatted(source.database(database).address().withPasswords()));
+            awaitEqual("SELECT count(*) FROM t");
+            assertThat(
+                            Sql.longs(
+                                    to,
+                                    "SELECT unnest(ARRAY[extract(epoch FROM a), extract(hour FROM b)])::int FROM t"))
+                    .containsExactly(0L, 1L);
+            write("LOCK t NOWAIT; TRUNCATE t; CREATE TABLE late (id int)");
+        }
+        awaitEqual("SELECT count(*) FROM t");
+        Await.until(
+                "the new table shows",
+                () ->
+                        !Sql.longs(
+                                        to,
+                                        "SELECT 1 FROM quorate_internal.subscriptions WHERE state = 'incomplete' AND unfollowed = 'public.late is not subscribed'")
+                                .isEmpty());
+        Sql.execute(to, "DROP SUBSCRIPTION s");
+    }
+
+    private void create(String name, String objects) throws SQLException {
+        database = name;
+        from = source.url(name);
+        to = node.url(name);
+        options = Map.of();
+        // Other tests leave roles that differ.
+        consent = new Consent(false, true);
+        Sql.execute(
+                source.url("postgres"),
+                "CREATE DATABASE " + name + " TEMPLATE template0 LOCALE 'C'");
+        write(objects);
+    }
+
+    /// Writes without statistics, which could arrive late and look like a running application.
+    private void write(String sql) throws SQLException {
+        Sql.execute(from, "SET track_counts = off; BEGIN; " + sql + "; COMMIT");
+    }
+
+    private void awaitEqual(String query) {
+        Await.until(query, () -> Sql.longs(to, query).equals(Sql.longs(from, query)));
+    }
+
+    private String verify() throws SQLException, IOException, InterruptedException {
+        migration().verify(Set.of(), false);
+        return printed.toString();
+    }
+
+    private Target target() {
+        return new Target(List.of(node.url("quorate")), database);
+    }
+
+    private Migration migration() {
+        return migration("", () -> {});
+    }
+
+    /// Runs an action whenever the step prints a text.
+    private Migration migration(String text, Action action) {
+        printed.setLength(0);
+        return new Migration(
+                new MachineTasks(Turns.ofThisProcess(), Assertions::fail),
+                source.database(database, options),
+                target(),
+                consent,
+                line -> {
+                    printed.append(line).append('\n');
+                    if (line.contains(text)) {
+                        Assertions.assertDoesNotThrow(action::run);
+                    }
+                });
+    }
+}
