@@ -25,6 +25,9 @@ final class Allocator {
     /// A request for many values logs for this many like it, or else each would wait for a Raft round of its own.
     private static final int BATCHES_AHEAD = 8;
 
+    /// A routine logs ahead at most one in so many of the remaining values, so that a failure does not use up a short sequence.
+    private static final int ROUTINE_PARTS = 1_024;
+
     /// A node takes the sequence over once it has made this many more requests than the owner.
     private static final int HANDOVER_LEAD = 128;
 
@@ -62,9 +65,10 @@ final class Allocator {
             CounterStore store,
             long oid,
             Progression progression,
-            CounterStore.Reading reading) {
+            CounterStore.Reading reading,
+            Demand demand) {
         Allocator claimed = new Allocator(env, store, oid, reading, progression.start());
-        if (!claimed.log(progression, AHEAD_MIN)) {
+        if (!claimed.log(progression, claimed.aheadFor(progression, demand))) {
             return null;
         }
         if (reading.counter() != null && reading.counter().owner() != null) {
@@ -82,14 +86,16 @@ final class Allocator {
         return position;
     }
 
-    /// Up to `count` values; null if ownership was lost.
-    @Nullable ValueRange draw(Progression progression, long count) {
-        ValueRange range = progression.after(position, count);
+    /// Up to the demanded number of values; null if ownership was lost.
+    @Nullable ValueRange draw(Progression progression, Demand demand) {
+        ValueRange range = progression.after(position, demand.count());
         long now = env.clock().nanos();
         if (range.count() > logged || !progression.equals(loggedBy)) {
             ahead = now - loggedNanos < BUSY_NANOS ? Math.min(2 * ahead, AHEAD_MAX) : AHEAD_MIN;
             long batches = BATCHES_AHEAD * Math.min(range.count(), AHEAD_MAX / BATCHES_AHEAD);
-            if (!log(progression, Math.max(Math.max(ahead, batches), range.count()))) {
+            if (!log(
+                    progression,
+                    Math.max(Math.max(aheadFor(progression, demand), batches), range.count()))) {
                 return null;
             }
         } else if (!confirm(now)) {
@@ -100,6 +106,13 @@ final class Allocator {
             position = new Counter(progression.last(range), true, owner);
         }
         return range;
+    }
+
+    /// A routine cannot tell how many values it will draw. It logs the most at once, which costs no more than the least.
+    private long aheadFor(Progression progression, Demand demand) {
+        return demand.isOfRoutine()
+                ? Math.clamp(progression.partOfRest(position, ROUTINE_PARTS), ahead, AHEAD_MAX)
+                : ahead;
     }
 
     /// The last value that was served, or an empty range; null if ownership was lost.

@@ -41,6 +41,11 @@ record Progression(
         return range.first() + (range.count() - 1) * increment;
     }
 
+    /// One of so many equal parts of the values that follow a position, up to the bound. `parts` is at least 2.
+    long partOfRest(Counter position, int parts) {
+        return Long.divideUnsigned(stepsLeft(position.value()), parts);
+    }
+
     /// Unsigned, since the bounds may be more than Long.MAX_VALUE apart.
     private long stepsLeft(long value) {
         if (increment > 0) {

@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /// A session's access to sequences. As in PostgreSQL, the values that CACHE preallocates belong to the
 /// session, and another session's `setval` does not affect them. It also holds values that were drawn for a statement
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 /// therefore used only while no other session has drawn a later one, perhaps under a row lock that this session now holds.
 public final class SequenceCache {
     private final Sequences sequences;
+    private final BooleanSupplier isInRoutine;
     private final Map<Long, Batch> cached = new TreeMap<>();
 
     /// Consecutive values of the sequence with this oid.
@@ -30,8 +32,10 @@ public final class SequenceCache {
     /// @param ready how many values can be used without asking whether they are the newest
     private record Batch(SequenceDescriptor sequence, Deque<ValueRange> ranges, long ready) {}
 
-    public SequenceCache(Sequences sequences) {
+    /// @param isInRoutine whether the session is running a function, procedure or trigger
+    public SequenceCache(Sequences sequences, BooleanSupplier isInRoutine) {
         this.sequences = sequences;
+        this.isInRoutine = isInRoutine;
     }
 
     public boolean has(SequenceDescriptor sequence) {
@@ -72,7 +76,8 @@ public final class SequenceCache {
         long count = batch.ranges().stream().mapToLong(ValueRange::count).sum();
         return sequences.isLast(
                 batch.sequence(),
-                batch.ranges().getFirst().first() + (count - 1) * batch.sequence().increment());
+                batch.ranges().getFirst().first() + (count - 1) * batch.sequence().increment(),
+                isInRoutine.getAsBoolean());
     }
 
     /// Lets all values be used without that check. For statements whose values were drawn together, in their order.
@@ -83,7 +88,10 @@ public final class SequenceCache {
 
     private ValueRange draw(SequenceDescriptor sequence, int wanted) {
         ValueRange values =
-                sequences.draw(sequence, Math.ceilDiv(wanted, sequence.cache()) * sequence.cache());
+                sequences.draw(
+                        sequence,
+                        Math.ceilDiv(wanted, sequence.cache()) * sequence.cache(),
+                        isInRoutine.getAsBoolean());
         if (values.count() == 0) {
             boolean up = sequence.increment() > 0;
             throw new QuorateException(

@@ -44,6 +44,7 @@ public final class Sequences {
         private @Nullable Allocator allocator; // guarded by mutex
         private volatile Counter.@Nullable Owner remote;
         private volatile OwnerLatency latency = new OwnerLatency(0);
+        private volatile RoutineStreak streak = new RoutineStreak();
         private volatile long usedNanos;
     }
 
@@ -94,29 +95,24 @@ public final class Sequences {
     }
 
     /// So many values, or fewer at the sequence's bound; empty if it is exhausted.
-    ValueRange draw(SequenceDescriptor sequence, long count) {
-        return request(sequence, count, false);
+    ValueRange draw(SequenceDescriptor sequence, long count, boolean isInRoutine) {
+        return request(sequence, new Demand(count, false, isInRoutine));
     }
 
-    private ValueRange request(SequenceDescriptor sequence, long count, boolean peeks) {
+    private ValueRange request(SequenceDescriptor sequence, Demand demand) {
         Progression progression = Progression.of(sequence);
-        return route(
-                sequence,
-                count,
-                peeks,
-                slot -> drawHere(slot, env.node(), progression, count, peeks));
+        return route(sequence, demand, slot -> drawHere(slot, env.node(), progression, demand));
     }
 
     /// Whether no value has been drawn after this one, on any node.
-    boolean isLast(SequenceDescriptor sequence, long value) {
-        return request(sequence, 0, true).equals(new ValueRange(value, 1));
+    boolean isLast(SequenceDescriptor sequence, long value, boolean isInRoutine) {
+        return request(sequence, new Demand(0, true, isInRoutine)).equals(new ValueRange(value, 1));
     }
 
     void set(SequenceDescriptor sequence, long value, boolean called) {
         route(
                 sequence,
-                0,
-                false,
+                Demand.RELEASE,
                 slot -> {
                     Allocator allocator = Check.present(slot.allocator, "the sequence is owned");
                     slot.allocator = null;
@@ -137,8 +133,7 @@ public final class Sequences {
         ValueRange last =
                 route(
                         sequence,
-                        0,
-                        false,
+                        Demand.RELEASE,
                         slot -> {
                             Allocator allocator =
                                     Check.present(slot.allocator, "the sequence is owned");
@@ -157,12 +152,11 @@ public final class Sequences {
         CounterStore.start(transaction, to, position(from));
     }
 
-    /// Asks a remote owner for `count` values. If none come, claims the sequence and runs `asOwner`,
+    /// Asks a remote owner for values. If none come, claims the sequence and runs `asOwner`,
     /// which returns null if ownership was lost.
     private ValueRange route(
             SequenceDescriptor sequence,
-            long count,
-            boolean peeks,
+            Demand demand,
             Function<Slot, @Nullable ValueRange> asOwner) {
         while (true) {
             Slot known = slotOf(sequence.counter());
@@ -172,15 +166,21 @@ public final class Sequences {
             if (asked != null) {
                 OwnerLatency latency = known.latency;
                 long askedNanos = env.clock().nanos();
-                // A request for no values makes the owner release the sequence.
-                values = ask(asked, sequence, latency.isSlow() ? 0 : count, peeks);
+                boolean takesOver = latency.isSlow() || known.streak.isLong();
+                values = ask(asked, sequence, takesOver ? Demand.RELEASE : demand);
                 latency.answered(askedNanos, env.clock().nanos());
+                if (values != null) {
+                    known.streak.answered(demand, Progression.of(sequence), values);
+                }
             }
             if (values == null) {
                 values =
                         locked(
                                 sequence.counter(),
-                                slot -> own(slot, sequence, asked) ? asOwner.apply(slot) : null);
+                                slot ->
+                                        own(slot, sequence, demand, asked)
+                                                ? asOwner.apply(slot)
+                                                : null);
             }
             if (values != null) {
                 known.usedNanos = env.clock().nanos();
@@ -191,10 +191,14 @@ public final class Sequences {
     }
 
     private @Nullable ValueRange ask(
-            Counter.Owner owner, SequenceDescriptor sequence, long count, boolean peeks) {
+            Counter.Owner owner, SequenceDescriptor sequence, Demand demand) {
         var request =
                 new SequenceWire.Request(
-                        sequence.counter(), owner.epoch(), Progression.of(sequence), count, peeks);
+                        sequence.counter(),
+                        owner.epoch(),
+                        Progression.of(sequence),
+                        demand.count(),
+                        demand.peeks());
         if (env.network()
                         .call(
                                 owner.node(),
@@ -210,7 +214,8 @@ public final class Sequences {
     }
 
     /// @param failed an owner that was asked in vain and may be replaced
-    private boolean own(Slot slot, SequenceDescriptor sequence, Counter.@Nullable Owner failed) {
+    private boolean own(
+            Slot slot, SequenceDescriptor sequence, Demand demand, Counter.@Nullable Owner failed) {
         if (slot.allocator != null) {
             return true;
         }
@@ -219,23 +224,25 @@ public final class Sequences {
         Counter.Owner owner = reading.counter() == null ? null : reading.counter().owner();
         if (owner != null && !owner.equals(failed) && !owner.node().equals(env.node())) {
             slot.latency = new OwnerLatency(env.clock().nanos() - startNanos);
+            slot.streak = new RoutineStreak();
             slot.remote = owner;
             return false;
         }
         slot.remote = null;
         slot.allocator =
-                Allocator.claim(env, store, sequence.counter(), Progression.of(sequence), reading);
+                Allocator.claim(
+                        env, store, sequence.counter(), Progression.of(sequence), reading, demand);
         return slot.allocator != null;
     }
 
     private @Nullable ValueRange drawHere(
-            Slot slot, NodeId from, Progression progression, long count, boolean peeks) {
+            Slot slot, NodeId from, Progression progression, Demand demand) {
         Allocator allocator = Check.present(slot.allocator, "the sequence is owned");
-        if ((count == 0 && !peeks) || allocator.countRequest(from)) {
+        if (demand.equals(Demand.RELEASE) || allocator.countRequest(from)) {
             release(slot);
             return null;
         }
-        ValueRange values = peeks ? allocator.last() : allocator.draw(progression, count);
+        ValueRange values = demand.peeks() ? allocator.last() : allocator.draw(progression, demand);
         if (values == null) {
             slot.allocator = null;
         } else if (hasResigned) {
@@ -257,8 +264,7 @@ public final class Sequences {
                                                 slot,
                                                 from,
                                                 request.progression(),
-                                                request.count(),
-                                                request.peeks())
+                                                new Demand(request.count(), request.peeks(), false))
                                         : null;
                             }),
                     store.newestWrite());

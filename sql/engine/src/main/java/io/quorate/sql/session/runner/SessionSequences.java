@@ -55,7 +55,7 @@ public final class SessionSequences {
     public SessionSequences(Sequences sequences, SessionScope session) {
         this.sequences = sequences;
         this.session = session;
-        cache = new SequenceCache(sequences);
+        cache = new SequenceCache(sequences, session.transactions().block()::isInRoutine);
     }
 
     /// Forgets the values of `currval` and `lastval`.

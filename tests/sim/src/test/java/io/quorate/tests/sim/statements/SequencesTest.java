@@ -60,6 +60,15 @@ class SequencesTest {
     }
 
     @Test
+    void aRoutineLogsFarAheadUnlessItsSequenceIsShort() {
+        a.run("CREATE SEQUENCE s; CREATE SEQUENCE short AS smallint");
+        a.run("DO $$BEGIN PERFORM nextval('s'), nextval('short');\nEND$$");
+        cluster.machine(1).pause();
+        assertThat(b.query(NEXT)).isEqualTo("8193");
+        assertThat(b.query("SELECT nextval('short')")).isEqualTo("33");
+    }
+
+    @Test
     void aPausedOwnerDoesNotServeItsOldValues() {
         a.run("CREATE SEQUENCE s; " + NEXT);
         cluster.machine(1).pause();
