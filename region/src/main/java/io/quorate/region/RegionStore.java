@@ -467,9 +467,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 || !admission.admitsAtOnce(cost, replica.descriptor())) {
             return null;
         }
-        long beganNanos = env.clock().nanos();
-        Supplier<RegionReply> staged = replica.stage(request, batch, deadline);
-        return staged == null ? null : () -> admission.noted(cost, beganNanos, staged.get());
+        return replica.stage(request, batch, deadline);
     }
 
     /// Why a leader takes no new data now; null if it does.

@@ -13,6 +13,6 @@ record AppliedRequest(RegionId region, long index) {
                     Codecs.versioned(1, Reply.class));
 
     /// @param index 0 if the store has no data of the region
-    /// @param areCommitsSlow of the regions that the store leads
+    /// @param areCommitsSlow always sent as false; only release 0.4.0 reads it
     record Reply(long index, boolean areCommitsSlow) {}
 }

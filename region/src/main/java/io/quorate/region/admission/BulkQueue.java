@@ -23,7 +23,7 @@ final class BulkQueue {
     private static final long REGION_BYTES_MAX = 14 << 20;
 
     private final Env env;
-    private final BulkShare share;
+    private final long runningBytesMax;
     private final long windowBytes;
     private final LongAdder queued;
     private final ReentrantLock lock = new ReentrantLock();
@@ -37,10 +37,11 @@ final class BulkQueue {
     private record Ticket(
             RegionDescriptor region, long bytes, long deadlineNanos, Promise<Boolean> admitted) {}
 
+    /// @param runningBytesMax a write may start while the running ones have fewer bytes
     /// @param windowBytes how much of this store's finished bulk writes a follower may have left to apply
-    BulkQueue(Env env, BulkShare share, long windowBytes) {
+    BulkQueue(Env env, long runningBytesMax, long windowBytes) {
         this.env = env;
-        this.share = share;
+        this.runningBytesMax = runningBytesMax;
         this.windowBytes = windowBytes;
         queued = env.metrics().counter("quorate_region_queued_bulk_writes_total");
     }
@@ -98,7 +99,7 @@ final class BulkQueue {
 
     private boolean hasRoom(Ticket ticket) {
         long inRegion = runningByRegion.getOrDefault(ticket.region().id(), 0L);
-        return runningBytes < share.runningBytesMax()
+        return runningBytes < runningBytesMax
                 && (inRegion == 0 || inRegion + ticket.bytes() <= REGION_BYTES_MAX)
                 && ticket.region().replicas().stream()
                         .allMatch(store -> unapplied.getOrDefault(store, 0L) < windowBytes);

@@ -30,7 +30,6 @@ final class FlowControl {
 
     private final Env env;
     private final BulkQueue queue;
-    private final BulkShare share;
     private final Cancellation stopping = new Cancellation();
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -41,10 +40,9 @@ final class FlowControl {
 
     private record Charge(long index, long bytes) {}
 
-    FlowControl(Env env, BulkQueue queue, BulkShare share) {
+    FlowControl(Env env, BulkQueue queue) {
         this.env = env;
         this.queue = queue;
-        this.share = share;
     }
 
     void serve(Function<RegionId, @Nullable RegionReplica> replicas) {
@@ -52,7 +50,6 @@ final class FlowControl {
                 .serve(
                         AppliedRequest.SERVICE,
                         (_, request) -> {
-                            share.noteBulk();
                             RegionReplica replica = replicas.apply(request.region());
                             if (replica != null
                                     && replica.stateMachine().appliedIndex() < request.index()) {
@@ -60,7 +57,7 @@ final class FlowControl {
                             }
                             return new AppliedRequest.Reply(
                                     replica == null ? 0 : replica.stateMachine().appliedIndex(),
-                                    share.areCommitsSlow());
+                                    false);
                         });
     }
 
@@ -136,9 +133,6 @@ final class FlowControl {
                     instanceof
                     CallResult.Answered<AppliedRequest.Reply>(AppliedRequest.Reply reply))) {
                 return null;
-            }
-            if (reply.areCommitsSlow()) {
-                share.noteSlowCommitsOnFollower();
             }
             return reply;
         }

@@ -2,7 +2,6 @@ package io.quorate.region.admission;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Priority;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.RegionDescriptor;
@@ -17,7 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Admits the requests that bring new data to the regions that a store leads. Commits go at the pace of a majority. Bulk
-/// writes queue apart, go at the pace of the slowest live replica, and yield to commits.
+/// writes queue apart, and go at the pace of the slowest live replica.
 public final class WriteAdmission {
     public static final long ROUND_NANOS = 500_000_000L;
 
@@ -33,6 +32,7 @@ public final class WriteAdmission {
 
     private static final long WINDOW_BYTES_MAX = 32 << 20;
     private static final long WINDOW_BYTES_PER_PROCESSOR = 4 << 20;
+    private static final long RUNNING_BYTES_PER_PROCESSOR = 7 << 20;
 
     private final Env env;
     private final RaftStore groups;
@@ -40,7 +40,6 @@ public final class WriteAdmission {
     private final Pacer smallCommits;
     private final Pacer largeCommits;
     private final Pacer bulkWrites;
-    private final BulkShare share;
     private final BulkQueue queue;
     private final FlowControl flow;
 
@@ -53,17 +52,19 @@ public final class WriteAdmission {
         smallCommits = new Pacer(env);
         largeCommits = new Pacer(env);
         bulkWrites = new Pacer(env);
-        share = new BulkShare(processors);
         queue =
                 new BulkQueue(
                         env,
-                        share,
+                        Math.max(2, processors) * RUNNING_BYTES_PER_PROCESSOR,
                         Math.clamp(
                                 processors * WINDOW_BYTES_PER_PROCESSOR,
                                 WINDOW_BYTES_MIN,
                                 WINDOW_BYTES_MAX));
-        flow = new FlowControl(env, queue, share);
-        env.metrics().gauge("quorate_region_bulk_share_percent", share::percent);
+        flow = new FlowControl(env, queue);
+        env.metrics()
+                .gauge(
+                        "quorate_region_bulk_share_percent",
+                        () -> Math.round(100 * (1 - backlog.getAsDouble())));
     }
 
     public void start(Function<RegionId, @Nullable RegionReplica> replicas) {
@@ -77,7 +78,7 @@ public final class WriteAdmission {
 
     /// Called every [#ROUND_NANOS].
     public void round(Supplier<List<NodeId>> nodes) {
-        share.endRound();
+
         backlogs.announce(nodes);
     }
 
@@ -86,35 +87,22 @@ public final class WriteAdmission {
         if (cost.isBulk()) {
             return runBulk(cost, region, write);
         }
-        long beganNanos = env.clock().nanos();
         Pacer pacer = cost.isSmall() ? smallCommits : largeCommits;
         if (!pacer.admit(cost.bytes(), backlogs.ofMajority(region.replicas()), WAIT_NANOS)) {
             return new RegionError.ServerBusy("writes are slowed down for compaction");
         }
-        return noted(cost, beganNanos, write.get());
+        return write.get();
     }
 
-    /// Whether a write may go on without [#run], because it would not wait there. Its reply has to be [#noted].
+    /// Whether a write may go on without [#run], because it would not wait there.
     public boolean admitsAtOnce(WriteCost cost, RegionDescriptor region) {
         return !cost.isBulk() && backlogs.ofMajority(region.replicas()) == 0;
-    }
-
-    /// Records the latency of a commit, and returns its reply.
-    public RegionReply noted(WriteCost cost, long beganNanos, RegionReply reply) {
-        if (cost.isSmall()
-                && reply instanceof RegionReply.Prewritten done
-                && done.error() == null
-                && Priority.current() != Priority.BULK) {
-            share.noteCommit(env.clock().nanos() - beganNanos);
-        }
-        return reply;
     }
 
     private RegionReply runBulk(
             WriteCost cost, RegionDescriptor region, Supplier<RegionReply> write) {
         long waitNanos = WAIT_NANOS + cost.extraNanos() / 4;
         long deadlineNanos = env.clock().nanos() + waitNanos;
-        share.noteBulk();
         if (!queue.enter(region, cost.bytes(), deadlineNanos)) {
             return THROTTLED;
         }
@@ -122,9 +110,7 @@ public final class WriteAdmission {
             if (!bulkWrites.admit(cost.bytes(), backlogs.ofAll(region.replicas()), waitNanos / 2)) {
                 return THROTTLED;
             }
-            share.noteBulk();
             RegionReply reply = write.get();
-            share.noteBulk();
             charge(region, cost.bytes(), reply);
             return reply;
         } finally {

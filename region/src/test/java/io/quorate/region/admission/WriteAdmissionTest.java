@@ -109,7 +109,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void aLoadThatDelaysCommitsRunsOnePageAtATimeWithoutPauses() {
+    void commitsDoNotSlowALoadAndWaitOnlyForItsRunningPages() {
         fileNanos.put(leader, SECOND_NANOS / 40);
         isCommitting = true;
         for (int each = 0; each < 3; each++) {
@@ -124,14 +124,16 @@ class WriteAdmissionTest {
                             });
         }
         cluster.world().runFor(Duration.ofSeconds(2));
-        startLoaders(8, 1_000, PAGE_VALUE.slice(0, MIB / 16));
+        startLoaders(2, 1_000, PAGE_VALUE.slice(0, MIB / 16));
         pagesIn(2);
         int beside = pagesIn(2);
-        assertThat(millisOf(() -> commit(100))).as("behind one page, not eight").isLessThan(100);
+        assertThat(millisOf(() -> commit(100)))
+                .as("behind the two pages that a load has under way")
+                .isLessThan(100);
         isCommitting = false;
         pagesIn(2);
         int alone = pagesIn(2);
-        assertThat(beside).isBetween(alone / 2, alone - 1);
+        assertThat(beside).isGreaterThanOrEqualTo(alone * 9 / 10);
     }
 
     private void beforeEngineCall(NodeId node, String method) {

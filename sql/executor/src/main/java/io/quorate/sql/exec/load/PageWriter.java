@@ -25,14 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// Regions find duplicates only among what is committed, so pages that are under way together must not overlap: those of
 /// one run never do, and a run waits for the one before it.
 public final class PageWriter implements KeySink {
-    /// What a region admits at once. Each page becomes one log entry and one SST file.
-    private static final long UNDER_WAY_BYTES = 14 << 20;
-
-    private static final long PAGE_BYTES_MIN = 2 << 20;
-
-    /// Pages shrink while they take longer, and grow while they take less than half of it. Commits wait for the disk while a
-    /// page is synced.
-    private static final long PAGE_NANOS = 250_000_000L;
+    /// Each page becomes one log entry and one SST file. Commits wait for the disk while a page is synced.
+    private static final long PAGE_BYTES_MAX = 3 << 20;
 
     private static final int PAGES_PER_REGION_MIN = 8;
     private static final int UNDER_WAY_MIN = 2;
@@ -48,12 +42,12 @@ public final class PageWriter implements KeySink {
     private final PageLoader loader;
     private final InternalTransaction owner;
     private final Account memory;
+    private final long pageBytes;
 
     private final LoadPage.Builder page = new LoadPage.Builder();
     private final Deque<Sent> underWay = new ArrayDeque<>();
     private List<Errors> errors = new ArrayList<>();
     private long pageRows;
-    private long pageBytes;
     private int underWayMax = UNDER_WAY_MIN;
     private long fullPages;
 
@@ -68,7 +62,7 @@ public final class PageWriter implements KeySink {
     private record Sent(
             Promise<Ended> end, List<Errors> errors, long heldBytes, RoundTrips roundTrips) {}
 
-    private record Ended(@Nullable KeyValue duplicate, @Nullable Throwable failure, long nanos) {}
+    private record Ended(@Nullable KeyValue duplicate, @Nullable Throwable failure) {}
 
     /// @param owner the READ COMMITTED transaction of the schema change
     public PageWriter(Env env, PageLoader loader, InternalTransaction owner, Workspace workspace) {
@@ -79,14 +73,7 @@ public final class PageWriter implements KeySink {
         owner.start();
         memory = workspace.spillable();
         lastSplit.complete(true);
-        resizePages(PAGE_BYTES_MIN);
-    }
-
-    private void resizePages(long bytes) {
-        pageBytes =
-                Math.min(
-                        Math.clamp(bytes, PAGE_BYTES_MIN, UNDER_WAY_BYTES / underWayMax),
-                        loader.regionBytesMax() / PAGES_PER_REGION_MIN);
+        pageBytes = Math.min(PAGE_BYTES_MAX, loader.regionBytesMax() / PAGES_PER_REGION_MIN);
     }
 
     @Override
@@ -180,11 +167,9 @@ public final class PageWriter implements KeySink {
     private void load(Runnable prepare, LoadPage full, Promise<Ended> end) {
         try {
             prepare.run();
-            long beganNanos = env.clock().nanos();
-            KeyValue duplicate = loader.load(full);
-            end.complete(new Ended(duplicate, null, env.clock().nanos() - beganNanos));
+            end.complete(new Ended(loader.load(full), null));
         } catch (RuntimeException | Error failure) {
-            end.complete(new Ended(null, failure, 0));
+            end.complete(new Ended(null, failure));
             InternalErrors.rethrowIfFatal(failure);
         }
     }
@@ -197,11 +182,6 @@ public final class PageWriter implements KeySink {
             memory.release(first.heldBytes());
             if (ended.failure() != null) {
                 throw InternalErrors.ofStatement(ended.failure());
-            }
-            if (ended.nanos() > PAGE_NANOS) {
-                resizePages(pageBytes / 2);
-            } else if (ended.nanos() < PAGE_NANOS / 2) {
-                resizePages(pageBytes * 3 / 2);
             }
             KeyValue row = ended.duplicate();
             if (row != null) {
