@@ -67,7 +67,6 @@ public final class RocksEngine implements StorageEngine {
     private final EngineErrors errors;
     private final WriteBacklog backlog;
     private final Options forFiles;
-    private final Options forUnfilteredFiles;
     private final AtomicLong ingestFiles = new AtomicLong();
     private final AtomicLong ingestFilesAtLastMerge = new AtomicLong();
     private final AtomicLong ingestions = new AtomicLong();
@@ -109,7 +108,7 @@ public final class RocksEngine implements StorageEngine {
         this.errors = errors;
         this.backlog = backlog;
         this.forFiles = forFiles;
-        forUnfilteredFiles =
+        Options forUnfilteredFiles =
                 own(
                         owned,
                         new Options()
@@ -574,7 +573,7 @@ public final class RocksEngine implements StorageEngine {
 
     @Override
     public SstFormat sstFormat() {
-        return new RocksSsts(this, forFiles, forUnfilteredFiles, this::newIngestFile);
+        return new RocksSsts(this, forFiles, this::newIngestFile);
     }
 
     private Path newIngestFile() {

@@ -22,10 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// RocksDB's SST files. It reads and writes only real files, so the bytes pass through a [ScratchFile] and the `ingest` directory.
-///
-/// @param unfiltered for LOCK, whose files are short-lived: there a Bloom filter does not pay for building it
-record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Supplier<Path> newFile)
-        implements SstFormat {
+record RocksSsts(RocksEngine engine, Options options, Supplier<Path> newFile) implements SstFormat {
     private static final Logger log = LoggerFactory.getLogger(RocksSsts.class);
 
     /// Ingesting costs three syncs, about as much as writing this to a memtable.
@@ -52,7 +49,7 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
 
     @Override
     public Writer newWriter(Family family) {
-        return new FileWriter(family == Family.LOCK ? unfiltered : options);
+        return new FileWriter();
     }
 
     @Override
@@ -106,12 +103,12 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
 
         private final ByteBuffer valueBuffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
 
-        FileWriter(Options ofFile) {
+        FileWriter() {
             engine.enter();
             scratch = new ScratchFile(newFile.get());
             path = scratch.path();
             envOptions = new EnvOptions();
-            file = new SstFileWriter(envOptions, ofFile);
+            file = new SstFileWriter(envOptions, options);
             try {
                 file.open(path.toString());
             } catch (RocksDBException e) {
