@@ -85,8 +85,8 @@ public final class PlanSpace {
         return same == null ? null : same.find(schema, role, declared);
     }
 
-    /// Makes and keeps a plan for the shape of a text that was bound without errors. Null for the first text of a shape, and
-    /// where the plan needs the text itself.
+    /// Makes and keeps a plan for the shape of a text that was bound without errors. Null for the first text of a shape, also
+    /// after its tables have changed, and where the plan needs the text itself.
     ///
     /// @param literals and `reads` are those of the text's own binding
     public @Nullable CachedPlan learnShape(
@@ -101,6 +101,12 @@ public final class PlanSpace {
                 || (shape.isFirst(text) && admits(text.sql(), literals))) {
             return null;
         }
+        SchemaReads lastReads = shape.lastReads;
+        if (lastReads != null && !lastReads.holdIn(schema)) {
+            // A table that is created for each use would never reuse the shape's plan.
+            shape.lastReads = reads;
+            return null;
+        }
         for (BitSet open : shape.candidatesFor(text, literals)) {
             CachedPlan plan = planWith(open, text, planner);
             TextKey closed = text.closedTexts(open);
@@ -113,6 +119,7 @@ public final class PlanSpace {
                     shape = new Shape(shape, open);
                     put(text, shape);
                 }
+                shape.lastReads = reads;
                 put(shape.plans, closed.copy(), closed.length, plan);
                 return plan;
             }

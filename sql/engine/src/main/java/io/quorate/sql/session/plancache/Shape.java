@@ -30,6 +30,9 @@ final class Shape {
     /// While these hold, no further plan can be made for the shape.
     volatile @Nullable SchemaReads refusal;
 
+    /// What the last statement that was planned read of the schema; null until the shape has had a plan.
+    volatile @Nullable SchemaReads lastReads;
+
     Shape(StatementText first) {
         firstText = first.sql().hashCode();
         firstSlots = new int[first.slots().count];
