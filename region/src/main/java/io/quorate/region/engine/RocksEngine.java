@@ -67,6 +67,7 @@ public final class RocksEngine implements StorageEngine {
     private final EngineErrors errors;
     private final WriteBacklog backlog;
     private final Options forFiles;
+    private final Options forUnfilteredFiles;
     private final AtomicLong ingestFiles = new AtomicLong();
     private final AtomicLong ingestFilesAtLastMerge = new AtomicLong();
     private final AtomicLong ingestions = new AtomicLong();
@@ -108,7 +109,7 @@ public final class RocksEngine implements StorageEngine {
         this.errors = errors;
         this.backlog = backlog;
         this.forFiles = forFiles;
-        Options forUnfilteredFiles =
+        forUnfilteredFiles =
                 own(
                         owned,
                         new Options()
@@ -573,7 +574,7 @@ public final class RocksEngine implements StorageEngine {
 
     @Override
     public SstFormat sstFormat() {
-        return new RocksSsts(this, forFiles, this::newIngestFile);
+        return new RocksSsts(this, forFiles, forUnfilteredFiles, this::newIngestFile);
     }
 
     private Path newIngestFile() {

@@ -22,7 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// RocksDB's SST files. It reads and writes only real files, so the bytes pass through a [ScratchFile] and the `ingest` directory.
-record RocksSsts(RocksEngine engine, Options options, Supplier<Path> newFile) implements SstFormat {
+///
+/// @param unfiltered for LOCK, whose files are short-lived: there a Bloom filter does not pay for building it
+record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Supplier<Path> newFile)
+        implements SstFormat {
     private static final Logger log = LoggerFactory.getLogger(RocksSsts.class);
 
     /// Ingesting costs three syncs, about as much as writing this to a memtable.
@@ -49,7 +52,7 @@ record RocksSsts(RocksEngine engine, Options options, Supplier<Path> newFile) im
 
     @Override
     public Writer newWriter(Family family) {
-        return new FileWriter();
+        return new FileWriter(family == Family.LOCK ? unfiltered : options);
     }
 
     @Override
@@ -103,12 +106,12 @@ record RocksSsts(RocksEngine engine, Options options, Supplier<Path> newFile) im
 
         private final ByteBuffer valueBuffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
 
-        FileWriter() {
+        FileWriter(Options ofFile) {
             engine.enter();
             scratch = new ScratchFile(newFile.get());
             path = scratch.path();
             envOptions = new EnvOptions();
-            file = new SstFileWriter(envOptions, options);
+            file = new SstFileWriter(envOptions, ofFile);
             try {
                 file.open(path.toString());
             } catch (RocksDBException e) {
