@@ -2,6 +2,7 @@ package io.quorate.server.migrate;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.server.migrate.rows.ChangeTracker;
+import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.Dump;
 import io.quorate.server.migrate.side.SourceTable;
 import io.quorate.server.migrate.side.SqlClient;
@@ -20,7 +21,8 @@ record Cutover(Move move, Set<String> recopied) {
     /// Ends the stream from the source. One transaction of the target disables it and records the result.
     ///
     /// @param reverse how the source reaches the target, if it is to follow that afterwards
-    void finish(@Nullable String reverse) throws SQLException, IOException, InterruptedException {
+    void finish(@Nullable String reverse, boolean acceptsSchemaChange)
+            throws SQLException, IOException, InterruptedException {
         Direction sides = move.forward();
         Replication replication = move.replication();
         ReverseStream back = new ReverseStream(move);
@@ -32,14 +34,16 @@ record Cutover(Move move, Set<String> recopied) {
         }
         try (SqlClient holder = move.source().connect();
                 SourceLock lock = new SourceLock(sides, holder)) {
-            Definitions definitions = new Definitions(move);
+            Definitions definitions = Definitions.forFinish(move, acceptsSchemaChange);
             Dump schema = definitions.requireEqual();
             LastStatements last = LastStatements.of(schema, sides);
-            String digest = equalize(sides, replication, lock, move.tracker());
+            RowComparison rows = equalize(sides, replication, lock, move.tracker());
+            String largeObjects = LargeObjectCopy.whileLocked(lock, sides);
             last.refreshViews(to, move.out());
             List<String> identities = reverse == null ? List.of() : back.prepare(reverse);
             definitions.requireUnchanged(schema);
-            SourceFingerprint fingerprint = SourceFingerprint.take(sides, digest);
+            SourceFingerprint fingerprint =
+                    SourceFingerprint.take(sides, largeObjects, rows.sourceDigest());
 
             to.execute("BEGIN");
             last.completeSchema(to, move.consent()::leavesBehind, move.out());
@@ -51,6 +55,7 @@ record Cutover(Move move, Set<String> recopied) {
             }
             move.state().verified(schema).write(to, database);
             fingerprint.write(to, database);
+            DatabaseSetting.COPIED_SCHEMA.reset(to, database);
             replication.setEnabled(false);
             lock.requireUnwritten();
             to.execute("COMMIT");
@@ -89,6 +94,9 @@ record Cutover(Move move, Set<String> recopied) {
                 && !move.source().schema().digest().equals(move.state().schemaDigest())) {
             throw finishedBefore("the source's schema has changed since");
         }
+        if (!compared.roles().equals(SourceFingerprint.rolesOf(move.from()))) {
+            Definitions.forFinish(move, acceptsSchemaChange).requireEqualRoles();
+        }
         move.out()
                 .accept(
                         "The source's data is unchanged since an earlier run found the tables equal. Later changes in the target are kept.");
@@ -107,12 +115,13 @@ record Cutover(Move move, Set<String> recopied) {
         }
         try (SqlClient holder = move.target().connect(move.target().database());
                 SourceLock lock = new SourceLock(sides, holder)) {
-            Definitions definitions = new Definitions(move);
+            Definitions definitions = Definitions.strict(move);
             Dump schema = definitions.requireEqual();
             move.out()
                     .accept(
                             "In the lines on data, the source is Quorate and the target is PostgreSQL");
             equalize(sides, back.replication(), lock, null);
+            LargeObjectCopy.whileLocked(lock, sides);
             LastStatements.of(schema, sides).refreshViews(sides.target(), move.out());
             definitions.requireEqual();
             lock.requireUnwritten();
@@ -121,8 +130,8 @@ record Cutover(Move move, Set<String> recopied) {
         back.drop();
     }
 
-    /// Returns only if the data of both sides is equal, with the checksum of the large objects.
-    private String equalize(
+    /// Returns only if the rows and sequences of both sides are equal.
+    private RowComparison equalize(
             Direction sides,
             Replication replication,
             SourceLock lock,
@@ -143,36 +152,45 @@ record Cutover(Move move, Set<String> recopied) {
                 table -> !complete.contains(table.sqlName()) || recopied.contains(table.name()));
         lock.requireUnwritten();
         rows.requireEqual();
-        return LargeObjectCopy.whileLocked(lock, sides);
+        return rows;
     }
 
     /// The reverse stream starts last, or its changes would come back.
     private void cleanUp() throws SQLException {
-        move.replication().drop();
+        move.dropReplication();
         move.tracker().drop();
         move.target().clearStaging(move.to());
         new ReverseStream(move).start();
     }
 
-    /// Compares the source with the target as that was when the migration finished.
     private void requireSameData(SourceFingerprint compared)
             throws SQLException, InterruptedException {
         try (SqlClient holder = move.source().connect();
-                SourceLock lock = new SourceLock(move.forward(), holder);
-                SqlClient past = move.target().connect(move.target().database())) {
-            past.execute("BEGIN AS OF SYSTEM TIME " + SqlClient.literal(compared.targetTime()));
+                SourceLock lock = new SourceLock(move.forward(), holder)) {
             lock.acquire();
+            boolean hasSameRows =
+                    compared.rows().isEmpty()
+                            ? equalsTargetAt(compared.targetTime(), lock)
+                            : compared.rows().equals(RowComparison.digestOf(move.forward()));
+            String digest =
+                    SourceFingerprint.digestOf(move.from(), LargeObjectCopy.checksum(holder));
+            lock.requireUnwritten();
+            if (!hasSameRows || !digest.equals(compared.digest())) {
+                throw finishedBefore("the source has been written since");
+            }
+        }
+    }
+
+    private boolean equalsTargetAt(String time, SourceLock lock)
+            throws SQLException, InterruptedException {
+        try (SqlClient past = move.target().connect(move.target().database())) {
+            past.execute("BEGIN AS OF SYSTEM TIME " + SqlClient.literal(time));
             RowComparison rows =
                     new RowComparison(
                             new Direction(
                                     move.tasks(), move.from(), past, move.consent(), move.out()));
             rows.whileLocked(lock, _ -> false);
-            String digest =
-                    SourceFingerprint.digestOf(move.from(), LargeObjectCopy.checksum(holder));
-            lock.requireUnwritten();
-            if (!rows.isEqual() || !digest.equals(compared.digest())) {
-                throw finishedBefore("the source has been written since");
-            }
+            return rows.isEqual();
         } catch (SQLException failure) {
             if (ErrorCode.SNAPSHOT_TOO_OLD.sqlState().equals(failure.getSQLState())) {
                 throw finishedBefore(
@@ -193,7 +211,7 @@ record Cutover(Move move, Set<String> recopied) {
                 .column(
                         """
                         SELECT DISTINCT usename FROM pg_stat_activity WHERE datname = current_database() AND usename IS NOT NULL
-                            AND application_name NOT IN (?, 'pg_dump') AND NOT starts_with(application_name, ?) AND backend_type IS DISTINCT FROM 'walsender'
+                            AND application_name <> ? AND NOT starts_with(application_name, ?) AND backend_type IS DISTINCT FROM 'walsender'
                         """,
                         SqlClient.APPLICATION,
                         move.state().name())

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -72,8 +73,12 @@ final class Findings {
         return refusals;
     }
 
+    List<String> objects(Kind kind) {
+        return found.getOrDefault(kind, Map.of()).values().stream().flatMap(Set::stream).toList();
+    }
+
     int count(Kind kind) {
-        return found.getOrDefault(kind, Map.of()).values().stream().mapToInt(Set::size).sum();
+        return objects(kind).size();
     }
 
     boolean allowMigration(Consent consent) {

@@ -3,6 +3,7 @@ package io.quorate.server.migrate;
 import io.quorate.common.env.Tasks;
 import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.ReaderWatch;
 import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.SourceTable;
 import io.quorate.server.migrate.side.SqlClient;
@@ -92,7 +93,8 @@ public final class Migration {
                 false,
                 move -> {
                     Replication replication = running(move);
-                    Dump schema = new Definitions(move).requireEqual();
+                    DatabaseSetting.STRICT.write(move.to(), target.database(), "on");
+                    Dump schema = Definitions.strict(move).requireEqual();
                     if (readsAll) {
                         move.tracker().drop();
                     }
@@ -112,7 +114,7 @@ public final class Migration {
                             .statements()
                             .forEach(statement ->
                                     out.accept("The last step runs " + Dump.summary(statement)));
-                    out.accept("No differences.");
+                    out.accept("No differences in what was compared.");
                 });
     }
 
@@ -123,7 +125,7 @@ public final class Migration {
 
     /// Completes and compares the copy, then ends the subscription. A failure leaves the subscription running.
     ///
-    /// @param acceptsSchemaChange whether the source's schema may have changed since an earlier `finish`
+    /// @param acceptsSchemaChange whether the source's schema has changed, and the target was changed likewise
     /// @param reverse the connection string by which the source is to follow the target afterwards
     public void finish(boolean acceptsSchemaChange, Set<String> recopied, @Nullable String reverse)
             throws SQLException, IOException, InterruptedException {
@@ -135,7 +137,7 @@ public final class Migration {
                         cutover.repeatFinish(reverse != null, acceptsSchemaChange);
                     } else {
                         running(move);
-                        cutover.finish(reverse);
+                        cutover.finish(reverse, acceptsSchemaChange);
                     }
                     out.accept("Finished. Connect the application to " + target.database() + ".");
                 });
@@ -157,10 +159,7 @@ public final class Migration {
         repeatAfterOutages(
                 false,
                 move -> {
-                    if (move.replication().exists() && move.replication().hasSlot()) {
-                        move.replication().renew(source.address().withPasswords());
-                    }
-                    move.replication().drop();
+                    move.dropReplication();
                     new ReverseStream(move).drop();
                     move.tracker().drop();
                     target.clearStaging(move.to());
@@ -237,7 +236,8 @@ public final class Migration {
         boolean hasConnected = false;
         for (int attempt = 1; ; attempt++) {
             try (SqlClient from = source.connect();
-                    SqlClient cluster = target.connect()) {
+                    SqlClient cluster = target.connect();
+                    ReaderWatch watch = ReaderWatch.start(tasks, source, out)) {
                 hasConnected = true;
                 lock(from);
                 if (creates) {
@@ -247,7 +247,9 @@ public final class Migration {
                 }
                 try (SqlClient to = target.connect(target.database())) {
                     lock(to);
-                    step.run(new Move(tasks, source, target, from, to, existing(to), consent, out));
+                    MigrationState state = existing(to);
+                    watch.include(state.name());
+                    step.run(new Move(tasks, source, target, from, to, state, consent, out));
                 }
                 return;
             } catch (SQLException failure) {

@@ -35,6 +35,15 @@ record Move(
         return new Replication(forward(), state.name());
     }
 
+    /// Drops the stream from the source. The nodes connect for that, so they first get this command's password.
+    void dropReplication() throws SQLException {
+        Replication replication = replication();
+        if (replication.exists() && replication.hasSlot()) {
+            replication.renew(source.address().withPasswords());
+        }
+        replication.drop();
+    }
+
     ChangeTracker tracker() {
         return new ChangeTracker(tasks, target, to, state.name());
     }

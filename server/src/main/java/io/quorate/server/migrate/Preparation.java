@@ -2,8 +2,10 @@ package io.quorate.server.migrate;
 
 import io.quorate.common.env.Tasks;
 import io.quorate.server.migrate.Findings.Kind;
+import io.quorate.server.migrate.side.Baseline;
 import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.ReaderWatch;
 import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.SqlClient;
 import io.quorate.server.migrate.side.Target;
@@ -18,7 +20,8 @@ record Preparation(
     /// Reports the findings, and tells whether [#database] can run. It changes neither side.
     boolean check() throws SQLException, InterruptedException {
         Findings findings = new Findings();
-        try (SqlClient from = source.connect()) {
+        try (SqlClient from = source.connect();
+                ReaderWatch _ = ReaderWatch.start(tasks, source, out)) {
             try (SqlClient cluster = target.connect()) {
                 checkTarget(from, cluster, findings);
                 SharedRoles.check(from, cluster, findings);
@@ -103,20 +106,31 @@ record Preparation(
 
         out.accept("Copying the roles and the schema");
         String staging = target.clearStaging(cluster);
-        // They are read first, so that a change during the copy shows later.
-        RoleComparison roles = new RoleComparison(from);
         Dump schema = source.schema();
+        Baseline before = RoleComparison.baselineOf(from);
+        Dump roles = source.roles(from);
+        Baseline copied = before.merge(RoleComparison.baselineOf(from));
+
+        // An interrupted attempt may have copied roles that the source has changed since.
+        String home = cluster.value("SELECT current_database()");
+        DatabaseSetting pending = DatabaseSetting.pendingRoles(staging);
+        Baseline earlier = Baseline.read(pending, cluster, home);
+        copied = earlier == null ? copied : copied.merge(earlier);
+        copied.write(pending, cluster, home);
+
         SchemaCopy copy = new SchemaCopy(target, findings, out);
-        copy.roles(source.roles(from), () -> findings.allowMigration(consent));
+        copy.roles(roles, () -> findings.allowMigration(consent));
         requireAllowed(findings);
         copy.database(schema, staging);
         requireAllowed(findings);
-        roles.record(cluster, staging, findings);
-        DatabaseSetting.SCHEMAS.write(
+        new RoleComparison(from, cluster).record(copied, cluster, staging, findings);
+        SchemaComparison.record(
+                schema,
+                source.programs().schema(target.address(staging)),
+                findings,
                 cluster,
                 staging,
-                SchemaComparison.digests(
-                        schema, source.programs().schema(target.address(staging))));
+                target.database());
         findings.print(out);
 
         MigrationState.of(schema).write(cluster, staging);
@@ -125,6 +139,7 @@ record Preparation(
                         + staging
                         + " RENAME TO "
                         + SqlClient.identifier(target.database()));
+        pending.reset(cluster, home);
     }
 
     private void requireAllowed(Findings findings) {

@@ -315,6 +315,11 @@ final class Replication {
 
     /// Drops the parts that exist.
     void drop() throws SQLException {
+        if (exists() && !hasSlot() && isPublished()) {
+            // PostgreSQL refuses to drop a subscription whose slot is gone.
+            setEnabled(false);
+            target.execute("ALTER SUBSCRIPTION " + name + " SET (slot_name = NONE)");
+        }
         target.execute("DROP SUBSCRIPTION IF EXISTS " + name);
         source.dropSlot(name);
         source.execute("DROP PUBLICATION IF EXISTS " + name + ", " + inserts);

@@ -1,6 +1,7 @@
 package io.quorate.server.migrate;
 
 import io.quorate.server.migrate.side.SourceTable;
+import io.quorate.server.migrate.side.SqlClient;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,18 @@ record ReverseStream(Move move) {
                 }
             }
         }
-        replication().create(connectionString, tables, "enabled = false, copy_data = false");
+        try {
+            replication().create(connectionString, tables, "enabled = false, copy_data = false");
+        } catch (SQLException failure) {
+            // A wrong address looks like an outage, and repeating the step would only lengthen the
+            // stop.
+            drop();
+            throw new IllegalStateException(
+                    "the source cannot subscribe to the target: "
+                            + SqlClient.messageOf(failure)
+                            + "\nPass --reverse a connection string by which the source reaches it.",
+                    failure);
+        }
         return statements;
     }
 

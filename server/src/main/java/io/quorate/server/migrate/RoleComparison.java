@@ -1,5 +1,6 @@
 package io.quorate.server.migrate;
 
+import io.quorate.server.migrate.side.Baseline;
 import io.quorate.server.migrate.side.Checksum;
 import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.SqlClient;
@@ -8,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Compares the roles of both sides, with their attributes, passwords, settings and memberships.
@@ -17,6 +18,17 @@ import java.util.stream.Stream;
 /// recorded, and each is left out for as long as the source's value stays the same.
 final class RoleComparison {
     private static final String EXISTENCE = "its existence";
+    private static final String PASSWORD = "its password";
+
+    /// The properties, with a pattern of their values, by which operators shut an application out of the source.
+    private static final Map<String, String> SHUT_OUT =
+            Map.of(
+                    "LOGIN",
+                    "false",
+                    "CONNECTION LIMIT",
+                    "0",
+                    "the setting default_transaction_read_only",
+                    "(?i)=(on|true|yes|1)");
 
     /// Each row has a role, a property and its value. PostgreSQL 15 has no options of memberships but `admin_option`.
     private static final String PROPERTIES =
@@ -35,35 +47,73 @@ final class RoleComparison {
     private static final String PASSWORDS =
             "UNION ALL SELECT usename, 'its password', 'salt ' || split_part(passwd, '$', 2) FROM pg_shadow";
 
-    private final String query;
+    private final String user;
     private final Map<Property, String> source;
+    private final Map<Property, String> target;
 
-    private record Property(String role, String name) {}
-
-    /// Reads the source's roles.
-    RoleComparison(SqlClient from) throws SQLException {
-        query = PROPERTIES + (from.readsPasswords() ? PASSWORDS : "");
-        source = read(from);
+    private record Property(String role, String name) {
+        String key() {
+            return role + "\t" + name;
+        }
     }
 
-    /// @param differences takes a role's name and a description
-    static void run(Move move, BiConsumer<String, String> differences) throws SQLException {
-        RoleComparison roles = new RoleComparison(move.from());
-        String recorded = DatabaseSetting.ROLES.read(move.to(), move.target().database());
-        for (Property each : roles.differencesFrom(move.to())) {
-            if (recorded == null) {
-                // Release 0.4.0 began this migration.
-                move.out().accept("WARNING: " + each.role + ": " + roles.describe(each));
-            } else if (!recorded.contains(roles.hashOf(each))) {
-                differences.accept(each.role, roles.describe(each));
+    RoleComparison(SqlClient from, SqlClient cluster) throws SQLException {
+        boolean withPasswords = from.readsPasswords();
+        user = from.value("SELECT session_user");
+        source = read(from, withPasswords);
+        target = read(cluster, withPasswords);
+    }
+
+    /// The source's roles as they are now.
+    static Baseline baselineOf(SqlClient from) throws SQLException {
+        Map<String, String> values = new LinkedHashMap<>();
+        read(from, from.readsPasswords())
+                .forEach((property, value) -> values.put(property.key(), value));
+        return Baseline.of(values);
+    }
+
+    static void run(Move move, Consumer<Difference> differences) throws SQLException {
+        RoleComparison roles = new RoleComparison(move.from(), move.to());
+        String database = move.target().database();
+        String recorded = DatabaseSetting.ROLES.read(move.to(), database);
+        Baseline copied = Baseline.read(DatabaseSetting.COPIED_ROLES, move.to(), database);
+        for (Property each : roles.differences()) {
+            if (recorded == null || !recorded.contains(roles.hashOf(each))) {
+                differences.accept(
+                        new Difference(
+                                each.role,
+                                roles.describe(each),
+                                copied == null || roles.isTolerable(each, copied)));
             }
         }
     }
 
-    /// Lists and records the differences that later comparisons leave out.
-    void record(SqlClient cluster, String database, Findings findings) throws SQLException {
+    private boolean isTolerable(Property property, Baseline copied) {
+        String key = property.key();
+        String value = source.get(property);
+        if (copied.matches(key, value)) {
+            // Only the target has changed.
+            return true;
+        }
+        if (property.name.equals(PASSWORD)) {
+            // The same password gets another verifier on each side. The operator knows that of the
+            // command's own user.
+            return property.role.equals(user)
+                    || (copied.isStable(key) && !copied.matches(key, target.get(property)));
+        }
+        String shutOut = SHUT_OUT.get(property.name);
+        return shutOut != null && value != null && value.matches(shutOut);
+    }
+
+    /// Lists and records the differences that later comparisons leave out. A change of the source during the copy is not one of them.
+    void record(Baseline copied, SqlClient cluster, String database, Findings findings)
+            throws SQLException {
+        copied.write(DatabaseSetting.COPIED_ROLES, cluster, database);
         StringJoiner hashes = new StringJoiner(" ");
-        for (Property each : differencesFrom(cluster)) {
+        for (Property each : differences()) {
+            if (!copied.matches(each.key(), source.get(each))) {
+                continue;
+            }
             findings.add(
                     Findings.Kind.NOTE,
                     "the roles differ from the start, and later comparisons accept that",
@@ -73,8 +123,7 @@ final class RoleComparison {
         DatabaseSetting.ROLES.write(cluster, database, hashes.toString());
     }
 
-    private List<Property> differencesFrom(SqlClient cluster) throws SQLException {
-        Map<Property, String> target = read(cluster);
+    private List<Property> differences() {
         return Stream.concat(source.keySet().stream(), target.keySet().stream())
                 .distinct()
                 .filter(each ->
@@ -87,9 +136,10 @@ final class RoleComparison {
                 .toList();
     }
 
-    private Map<Property, String> read(SqlClient side) throws SQLException {
+    private static Map<Property, String> read(SqlClient side, boolean withPasswords)
+            throws SQLException {
         Map<Property, String> values = new LinkedHashMap<>();
-        side.rows(query)
+        side.rows(PROPERTIES + (withPasswords ? PASSWORDS : ""))
                 .forEach(row -> values.put(new Property(row.get(0), row.get(1)), row.get(2)));
         return values;
     }
@@ -103,12 +153,6 @@ final class RoleComparison {
     }
 
     private String hashOf(Property property) {
-        return Checksum.of(
-                List.of(
-                        String.join(
-                                "\t",
-                                property.role,
-                                property.name,
-                                source.getOrDefault(property, ""))));
+        return Checksum.of(List.of(property.key() + "\t" + source.getOrDefault(property, "")));
     }
 }

@@ -4,30 +4,47 @@ import io.quorate.server.migrate.rows.ChangeTracker;
 import io.quorate.server.migrate.rows.ChangedKeys;
 import io.quorate.server.migrate.rows.RowKey;
 import io.quorate.server.migrate.rows.TableComparison;
+import io.quorate.server.migrate.side.Checksum;
 import io.quorate.server.migrate.side.SourceTable;
 import io.quorate.server.migrate.side.SqlClient;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /// Compares the rows of all tables. Of a table that [ChangeTracker] lists as verified, it reads only the keys that have changed.
 final class RowComparison {
-    private static final String SNAPSHOT =
-            "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; SELECT count(*) FROM pg_database; SAVEPOINT unlocked";
+    /// Each table with each of its ancestors.
+    private static final String ANCESTORS =
+            SourceTable.RELATIONS
+                    + """
+                    SELECT child, nspname, relname FROM relation JOIN (
+                        WITH RECURSIVE up (child, ancestor) AS (SELECT inhrelid, inhparent FROM pg_inherits UNION SELECT child, inhparent FROM up JOIN pg_inherits ON inhrelid = ancestor)
+                        SELECT * FROM up) up ON ancestor = oid WHERE relkind IN ('r', 'p')
+                    """;
 
     private final Direction sides;
     private final List<SourceTable> tables = new ArrayList<>();
     private final ChangedKeys changed;
     private final List<String> different = new ArrayList<>();
+
+    /// The hash of each of the source's tables that was read in full under the locks.
+    private final List<String> sourceHashes = new ArrayList<>();
+
     private Map<String, String> signatures = Map.of();
     private Set<String> verified = Set.of();
     private int reported;
 
-    /// @param scope says which rows were read
-    private record Outcome(TableComparison.Result result, String scope) {}
+    /// @param isFull whether all rows were read, or only the changed ones
+    private record Outcome(TableComparison.Result result, boolean isFull) {
+        String scope() {
+            return isFull ? "rows" : "changed rows";
+        }
+    }
 
     RowComparison(Direction sides) throws SQLException {
         this.sides = sides;
@@ -55,9 +72,9 @@ final class RowComparison {
         List<String> equal = new ArrayList<>();
         try (SqlClient from = move.source().connect();
                 SqlClient to = move.target().connect(move.target().database())) {
-            from.execute(SNAPSHOT);
+            from.beginSnapshot();
             move.replication().catchUp();
-            to.execute(SNAPSHOT);
+            to.beginSnapshot();
             tracker.readInto(changed, inFlight);
             for (SourceTable table : tables) {
                 String signature = signatures.get(table.sqlName());
@@ -68,7 +85,6 @@ final class RowComparison {
                     report(table, "is accepted, and NOT compared");
                 } else {
                     Outcome outcome = excluded == null ? null : compare(table, from, to, excluded);
-                    from.execute("ROLLBACK TO unlocked");
                     // In PostgreSQL, a table that was rewritten after a snapshot looks empty in it.
                     if (outcome == null
                             || (!outcome.result.isEqual() && !sourceTables().contains(table))) {
@@ -77,6 +93,11 @@ final class RowComparison {
                                 "changed as a whole meanwhile; the next comparison reads all its rows");
                     } else if (report(table, outcome)) {
                         equal.add(signature);
+                        if (!table.hasKeyLookup()) {
+                            sides.out()
+                                    .accept(
+                                            "    it has no key of built-in types; after any change the last step reads all its rows");
+                        }
                     }
                 }
             }
@@ -122,10 +143,63 @@ final class RowComparison {
                                                 sides.target(),
                                                 table)
                                         .of(""),
-                                "rows");
+                                true);
             }
             report(table, outcome);
+            if (outcome.isFull) {
+                sourceHashes.add(table.sqlName() + outcome.result.sourceHash());
+            }
         }
+        reportSurplusTables();
+    }
+
+    /// A table that only the target has must be empty if it was streamed, or if its rows would show in a table of the source.
+    private void reportSurplusTables() throws SQLException {
+        SqlClient target = sides.target();
+        Map<String, SourceTable> surplus = new TreeMap<>(SourceTable.bySqlName(target));
+        tables.forEach(table -> surplus.remove(table.sqlName()));
+        surplus.values().removeIf(table -> sides.consent().objects().contains(table.name()));
+        if (surplus.isEmpty()) {
+            return;
+        }
+        Set<String> related =
+                new HashSet<>(target.column("SELECT srrelid FROM pg_subscription_rel"));
+        for (List<String> link : target.rows(ANCESTORS)) {
+            if (sides.source().hasRelation(SourceTable.sqlName(link.get(1), link.get(2)))) {
+                related.add(link.get(0));
+            }
+        }
+        for (SourceTable table : surplus.values()) {
+            if (related.contains(table.oid())
+                    && target.exists("SELECT 1 FROM ONLY " + table.sqlName())) {
+                different.add(table.name());
+                sides.out()
+                        .accept(
+                                "DIFFERS %1$s: only the target has this table and its rows; drop it, or pass --accept %1$s"
+                                        .formatted(table.name()));
+            }
+        }
+    }
+
+    /// A digest of the source's rows after [#whileLocked]. It is empty unless that has read all of them.
+    String sourceDigest() {
+        return sourceHashes.size() == tables.size() ? Checksum.of(sourceHashes) : "";
+    }
+
+    /// Reads the source for its current [#sourceDigest].
+    static String digestOf(Direction sides) throws SQLException {
+        List<String> hashes = new ArrayList<>();
+        for (SourceTable table : SourceTable.shared(sides.source(), sides.target())) {
+            hashes.add(
+                    table.sqlName()
+                            + new TableComparison(
+                                            sides.tasks(),
+                                            sides.source(),
+                                            sides.target(),
+                                            sides.consent().withoutAcceptedColumns(table))
+                                    .sourceHash());
+        }
+        return Checksum.of(hashes);
     }
 
     boolean isEqual() {
@@ -160,24 +234,24 @@ final class RowComparison {
         Set<RowKey> keys =
                 signature != null && verified.contains(signature) ? changed.of(table) : null;
         if (keys == null || !(keys.isEmpty() || table.hasKeyLookup())) {
-            return new Outcome(comparison.ofAllExcept(excluded), "rows");
+            return new Outcome(comparison.ofAllExcept(excluded), true);
         }
         return new Outcome(
                 comparison.ofKeys(keys.stream().filter(key -> !excluded.contains(key)).toList()),
-                "changed rows");
+                false);
     }
 
     /// Returns whether the table is equal.
     private boolean report(SourceTable table, Outcome outcome) {
         TableComparison.Result result = outcome.result;
         if (result.isEqual()) {
-            report(table, "is equal, %,d %s".formatted(result.sourceRows(), outcome.scope));
+            report(table, "is equal, %,d %s".formatted(result.sourceRows(), outcome.scope()));
         } else {
             different.add(table.name());
             report(
                     table,
                     "DIFFERS, %,d %s in the source and %,d in the target"
-                            .formatted(result.sourceRows(), outcome.scope, result.targetRows()));
+                            .formatted(result.sourceRows(), outcome.scope(), result.targetRows()));
             result.examples().forEach(example -> sides.out().accept("    " + example));
         }
         return result.isEqual();

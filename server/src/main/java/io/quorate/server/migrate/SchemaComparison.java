@@ -1,23 +1,27 @@
 package io.quorate.server.migrate;
 
 import io.quorate.server.migrate.side.Background;
+import io.quorate.server.migrate.side.Baseline;
+import io.quorate.server.migrate.side.Checksum;
 import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.Dump;
 import io.quorate.server.migrate.side.SqlClient;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Compares the dumps of two schemas, statement by statement and in both directions.
 ///
@@ -42,12 +46,22 @@ final class SchemaComparison {
             Pattern.compile(
                     "('[^']*+')(?:::(?:text|character varying)(?=[,\\]]))?|\\((\\d++)\\)::(?:bigint|numeric)(?=[,\\]])");
 
+    /// A setting of the database, other than the one by which operators stop its writers.
+    private static final Pattern SETTING =
+            Pattern.compile(
+                    "ALTER (?:ROLE %1$s IN )?DATABASE %1$s SET (?!default_transaction_read_only )"
+                            .formatted(Dump.NAME));
+
     private final Move move;
     private final Dump source;
     private final Dump target;
+    private final List<Difference> differences = new ArrayList<>();
+
+    /// Null if release 0.4.0 began the migration, or it has finished.
+    private final @Nullable Baseline copied;
 
     /// The statements that the target lacks, and those that only it has.
-    private record Difference(Set<String> missing, Set<String> extra) {
+    private record Delta(Set<String> missing, Set<String> extra) {
         Set<String> objects() {
             return Stream.concat(missing.stream(), extra.stream())
                     .map(Dump::subject)
@@ -60,41 +74,75 @@ final class SchemaComparison {
         Background<Dump> dumping = new Background<>(move.tasks(), move.source()::schema);
         target = dumpOf(move.target().database());
         source = dumping.await();
+        copied = Baseline.read(DatabaseSetting.COPIED_SCHEMA, move.to(), move.target().database());
     }
 
     Dump source() {
         return source;
     }
 
-    /// The value of [DatabaseSetting#SCHEMAS] for two schemas that correspond.
-    static String digests(Dump source, Dump target) {
-        return source.digest() + " " + target.digest();
+    /// Records that a new database corresponds to the source, with its statements and what it had to leave behind.
+    ///
+    /// @param database the name that the staging database will get
+    static void record(
+            Dump source,
+            Dump copy,
+            Findings findings,
+            SqlClient cluster,
+            String staging,
+            String database)
+            throws SQLException {
+        DatabaseSetting.SCHEMAS.write(cluster, staging, digests(source, copy, Set.of()));
+        Set<String> names = comparable(copy.definitions());
+        names.addAll(source.databaseProperties(database));
+        names.addAll(findings.refusals().keySet());
+        names.addAll(findings.objects(Findings.Kind.ACCESS));
+        Baseline.ofNames(names).write(DatabaseSetting.COPIED_SCHEMA, cluster, staging);
     }
 
-    void remember() throws SQLException {
-        if (!isRemembered()) {
-            DatabaseSetting.SCHEMAS.write(
-                    move.to(), move.target().database(), digests(source, target));
-        }
+    /// The value of [DatabaseSetting#SCHEMAS] for two schemas that correspond but for some accepted objects.
+    private static String digests(Dump source, Dump target, Set<String> accepted) {
+        return String.join(" ", source.digest(), target.digest(), Checksum.of(accepted));
     }
 
-    private boolean isRemembered() throws SQLException {
-        return digests(source, target)
-                .equals(DatabaseSetting.SCHEMAS.read(move.to(), move.target().database()));
-    }
-
-    /// @param differences takes an object's name and a description
-    void run(BiConsumer<String, String> differences)
+    /// @param acceptsSchemaChange whether differences may be tolerable although the source's schema has changed since `start`
+    List<Difference> run(boolean acceptsSchemaChange)
             throws SQLException, IOException, InterruptedException {
-        noteDatabaseSettings();
-        if (isRemembered() || source.digest().equals(target.digest())) {
-            return;
+        String database = move.target().database();
+        Set<String> accepted = move.consent().objects();
+        String last = DatabaseSetting.SCHEMAS.read(move.to(), database);
+        boolean corresponds =
+                source.digest().equals(target.digest())
+                        || digests(source, target, Set.of()).equals(last);
+        if (!corresponds && digests(source, target, accepted).equals(last)) {
+            move.out()
+                    .accept(
+                            "Accepted as in the last comparison: "
+                                    + String.join(", ", new TreeSet<>(accepted)));
+        } else if (!corresponds) {
+            compareStatements(acceptsSchemaChange);
+            if (differences.stream().map(Difference::object).allMatch(accepted::contains)) {
+                DatabaseSetting.SCHEMAS.write(
+                        move.to(),
+                        database,
+                        digests(source, target, differences.isEmpty() ? Set.of() : accepted));
+            }
         }
+        compareDatabaseProperties(database);
+        return differences;
+    }
+
+    private boolean isSourceChanged() {
+        return !source.digest().equals(move.state().schemaDigest());
+    }
+
+    private void compareStatements(boolean acceptsSchemaChange)
+            throws SQLException, IOException, InterruptedException {
         move.out().accept("A schema has changed. Loading the source's into a staging database");
         Findings findings = new Findings();
         Dump loaded = load(source, findings);
-        reportRefusals(findings, differences);
-        Difference found = difference(loaded, target);
+        reportRefusals(findings);
+        Delta found = difference(loaded, target);
         if (found.objects().isEmpty()) {
             return;
         }
@@ -105,11 +153,20 @@ final class SchemaComparison {
         objects.addAll(reloading.refusals().values());
         found.missing.removeIf(statement -> !objects.contains(Dump.subject(statement)));
         found.extra.removeIf(statement -> !objects.contains(Dump.subject(statement)));
-        describe(found.missing, found.extra, "only the source has ", differences);
-        describe(found.extra, found.missing, "only the target has ", differences);
+        SchemaTolerance tolerance =
+                new SchemaTolerance(
+                        copied == null ? Baseline.ofNames(List.of()) : copied,
+                        isSourceChanged(),
+                        move.consent().skipsRefused());
+        Set<String> tolerable =
+                acceptsSchemaChange || !isSourceChanged()
+                        ? tolerance.among(found.missing, found.extra)
+                        : Set.of();
+        describe(found.missing, found.extra, "only the source has ", tolerable);
+        describe(found.extra, found.missing, "only the target has ", tolerable);
     }
 
-    private Difference difference(Dump loaded, Dump actual) throws SQLException {
+    private Delta difference(Dump loaded, Dump actual) throws SQLException {
         Set<String> expected = comparable(loaded.definitions());
         Set<String> extra = comparable(actual.definitions());
         Set<String> missing = new LinkedHashSet<>(expected);
@@ -121,16 +178,30 @@ final class SchemaComparison {
         } else {
             missing.removeAll(comparable(loaded.afterRows()));
         }
-        return new Difference(missing, extra);
+        return new Delta(missing, extra);
     }
 
-    /// These are no differences, because operators change them to stop the source's writers.
-    private void noteDatabaseSettings() {
-        Set<String> present = Set.copyOf(target.databaseProperties(move.target().database()));
-        source.databaseProperties(move.target().database()).stream()
-                .filter(statement -> !present.contains(statement))
-                .forEach(statement ->
-                        move.out().accept("NOTE: the target lacks " + Dump.summary(statement)));
+    /// Only a setting that has changed in the source is a difference. Operators change the rest to tune the target, or to shut the
+    /// application out of the source.
+    private void compareDatabaseProperties(String database) {
+        List<String> expected = source.databaseProperties(database);
+        List<String> actual = target.databaseProperties(database);
+        for (String statement : Stream.concat(expected.stream(), actual.stream()).toList()) {
+            boolean isInSource = expected.contains(statement);
+            if (isInSource && actual.contains(statement)) {
+                continue;
+            }
+            String description =
+                    "only the %s has %s"
+                            .formatted(isInSource ? "source" : "target", Dump.summary(statement));
+            if (copied != null
+                    && copied.has(statement) != isInSource
+                    && SETTING.matcher(statement).lookingAt()) {
+                differences.add(new Difference(database, description, true));
+            } else {
+                move.out().accept("NOTE: " + description);
+            }
+        }
     }
 
     private Dump load(Dump schema, Findings findings)
@@ -147,16 +218,23 @@ final class SchemaComparison {
         return loaded;
     }
 
-    private void reportRefusals(Findings findings, BiConsumer<String, String> differences) {
+    /// Whether `start` has already gone on despite a finding.
+    private boolean isKnown(String finding) {
+        return copied == null ? !isSourceChanged() : copied.has(finding);
+    }
+
+    private void reportRefusals(Findings findings) {
         findings.refusals()
                 .forEach((description, object) -> {
-                    if (move.consent().skipsRefused()) {
+                    if (move.consent().skipsRefused() || isKnown(description)) {
                         move.out().accept("Skipped " + description);
                     } else {
-                        differences.accept(object, "Quorate refuses " + description);
+                        differences.add(
+                                new Difference(object, "Quorate refuses " + description, false));
                     }
                 });
-        if (findings.count(Findings.Kind.ACCESS) > 0 && !move.consent().acceptsWiderAccess()) {
+        if (!findings.objects(Findings.Kind.ACCESS).stream().allMatch(this::isKnown)
+                && !move.consent().acceptsWiderAccess()) {
             findings.print(move.out());
             throw new IllegalStateException(
                     "the target would lack a limit on access; resolve the ACCESS findings, or pass --accept-wider-access");
@@ -180,11 +258,8 @@ final class SchemaComparison {
     }
 
     /// Where the other side has a statement with the same first line, it names only the lines that differ.
-    private static void describe(
-            Set<String> statements,
-            Set<String> others,
-            String prefix,
-            BiConsumer<String, String> differences) {
+    private void describe(
+            Set<String> statements, Set<String> others, String prefix, Set<String> tolerable) {
         Map<String, List<String>> counterparts = new HashMap<>();
         others.stream()
                 .map(SchemaComparison::linesOf)
@@ -204,7 +279,11 @@ final class SchemaComparison {
                                                 Dump.summary(lines.getFirst()) + " ... ",
                                                 ""));
             }
-            differences.accept(Dump.subject(statement), prefix + description);
+            differences.add(
+                    new Difference(
+                            Dump.subject(statement),
+                            prefix + description,
+                            tolerable.contains(statement)));
         }
     }
 

@@ -14,12 +14,24 @@ import org.jspecify.annotations.Nullable;
 /// @param identity see [#identityOf]
 /// @param digest of the sequences and large objects
 /// @param targetTime a value for AS OF SYSTEM TIME, at which the target had the source's rows
-record SourceFingerprint(String identity, String digest, String targetTime) {
-    static SourceFingerprint take(Direction sides, String largeObjects) throws SQLException {
+/// @param rows see [RowComparison#sourceDigest]
+record SourceFingerprint(
+        String identity, String digest, String targetTime, String rows, String roles) {
+    static SourceFingerprint take(Direction sides, String largeObjects, String rows)
+            throws SQLException {
         return new SourceFingerprint(
                 identityOf(sides.source()),
                 digestOf(sides.source(), largeObjects),
-                sides.target().value("SELECT txid_current()"));
+                sides.target().value("SELECT txid_current()"),
+                rows,
+                rolesOf(sides.source()));
+    }
+
+    static String rolesOf(SqlClient source) throws SQLException {
+        return Checksum.of(
+                RoleComparison.baselineOf(source).hashes().entrySet().stream()
+                        .map(entry -> entry.getKey() + entry.getValue())
+                        .toList());
     }
 
     /// @param largeObjects their [LargeObjectCopy#checksum]
@@ -45,11 +57,13 @@ record SourceFingerprint(String identity, String digest, String targetTime) {
         String[] parts =
                 Objects.requireNonNullElse(DatabaseSetting.SOURCE.read(target, database), "")
                         .split(" ", -1);
-        return parts.length == 3 ? new SourceFingerprint(parts[0], parts[1], parts[2]) : null;
+        return parts.length == 5
+                ? new SourceFingerprint(parts[0], parts[1], parts[2], parts[3], parts[4])
+                : null;
     }
 
     void write(SqlClient target, String database) throws SQLException {
         DatabaseSetting.SOURCE.write(
-                target, database, String.join(" ", identity, digest, targetTime));
+                target, database, String.join(" ", identity, digest, targetTime, rows, roles));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.server.migrate;
 
+import io.quorate.server.migrate.rows.ChangeTracker;
 import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.SourceTable;
 import io.quorate.server.migrate.side.SqlClient;
@@ -48,12 +49,16 @@ public final class Standby {
         SchemaOutline outline = new SchemaOutline();
         move.from().rows(SchemaOutline.QUERY).forEach(row -> outline.add(row.get(0), row.get(1)));
         LastStatements last =
-                LastStatements.of(new Definitions(move).requireEqual(), move.forward());
+                LastStatements.of(Definitions.strict(move).requireEqual(), move.forward());
+        Set<String> unstreamed = new TreeSet<>(incompleteTables(move.from()));
+        unstreamed.removeAll(move.consent().rows());
         SqlClient to = move.to();
         to.execute("BEGIN");
         last.store(to, move.state().name());
         DatabaseSetting.STANDBY.write(
-                to, move.target().database(), move.state().name() + " " + outline.hashes());
+                to,
+                move.target().database(),
+                move.state().name() + " " + outline.hashes(unstreamed));
         DatabaseSetting.READ_ONLY.write(to, move.target().database(), "on");
         to.execute("COMMIT");
         incompleteTables(move.from())
@@ -83,6 +88,7 @@ public final class Standby {
             }
             String name = state.name();
             to.execute("ALTER SUBSCRIPTION " + name + " DISABLE");
+            ChangeTracker.drop(to, name);
             Consumer<String> missing = what -> out.accept("NOT BROUGHT: " + what);
             reportGaps(to, name, missing);
             Sequences.advancePastRows(to)

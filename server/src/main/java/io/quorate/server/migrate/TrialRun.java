@@ -190,7 +190,11 @@ final class TrialRun {
             from.execute(
                     "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT set_config(name, '0', true) FROM pg_settings WHERE name = 'max_parallel_workers_per_gather'");
             from.execute("SET LOCAL enable_indexonlyscan = off");
-            beginAsOwner(table, to);
+            if (table.streaming() == SourceTable.Streaming.NONE) {
+                to.beginAsSubscriber();
+            } else {
+                beginAsOwner(table, to);
+            }
             table.copy(from, to, sample);
             to.execute("COMMIT");
             if (!consent.acceptsRowsOf(table)) {

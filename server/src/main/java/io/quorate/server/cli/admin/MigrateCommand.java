@@ -238,7 +238,7 @@ public final class MigrateCommand {
         @Option(
                 names = "--accept-schema-change",
                 description =
-                        "when repeating a finish that has succeeded, go on although the source's schema has changed since")
+                        "the source's schema has changed, and the target was changed likewise")
         private boolean acceptsSchemaChange;
 
         @Option(

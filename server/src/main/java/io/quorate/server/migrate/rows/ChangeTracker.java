@@ -177,6 +177,12 @@ public final class ChangeTracker {
     }
 
     public void drop() throws SQLException {
+        drop(target, subscription);
+    }
+
+    /// Drops the tracker of a subscription, if it has one.
+    public static void drop(SqlClient target, String subscription) throws SQLException {
+        String name = MigrationNames.UNORDERED_PUBLICATION + subscription;
         target.dropSlot(name);
         target.execute("DROP PUBLICATION IF EXISTS " + name);
     }

@@ -43,7 +43,8 @@ public final class TableComparison {
     private final List<String> columns;
 
     /// @param examples describe some of the rows that differ; empty if all are equal
-    public record Result(long sourceRows, long targetRows, List<String> examples) {
+    public record Result(
+            String sourceHash, long sourceRows, long targetRows, List<String> examples) {
         public boolean isEqual() {
             return examples.isEmpty();
         }
@@ -67,6 +68,10 @@ public final class TableComparison {
             low[bucket] += hash.getLong();
         }
 
+        String hash() {
+            return LongStream.of(high).sum() + " " + LongStream.of(low).sum();
+        }
+
         boolean differs(Sums other, int bucket) {
             return rows[bucket] != other.rows[bucket]
                     || high[bucket] != other.high[bucket]
@@ -86,6 +91,11 @@ public final class TableComparison {
     /// Compares the rows that a clause after FROM selects.
     public Result of(String clause) throws SQLException, InterruptedException {
         return compare(new Scope(List.of(clause), Set.of()));
+    }
+
+    /// The [Result#sourceHash] of all rows. It does not read the target.
+    public String sourceHash() throws SQLException {
+        return sum(source, new Scope(List.of(""), Set.of())).hash();
     }
 
     public Result ofAllExcept(Set<RowKey> keys) throws SQLException, InterruptedException {
@@ -110,7 +120,9 @@ public final class TableComparison {
                                                     + ") IN (",
                                             ")")));
         }
-        return keys.isEmpty() ? new Result(0, 0, List.of()) : compare(new Scope(clauses, Set.of()));
+        return keys.isEmpty()
+                ? new Result("", 0, 0, List.of())
+                : compare(new Scope(clauses, Set.of()));
     }
 
     private Result compare(Scope scope) throws SQLException, InterruptedException {
@@ -126,6 +138,7 @@ public final class TableComparison {
             }
         }
         return new Result(
+                expected.hash(),
                 LongStream.of(expected.rows).sum(),
                 LongStream.of(actual.rows).sum(),
                 different.isEmpty() ? List.of() : examples(scope, different));
@@ -207,6 +220,7 @@ public final class TableComparison {
 
     private void scan(SqlClient side, Scope scope, BiConsumer<ByteBuffer, byte[]> rows)
             throws SQLException {
+        side.beforeRead();
         for (String clause : scope.clauses) {
             table.read(
                     side,
@@ -223,6 +237,7 @@ public final class TableComparison {
                         }
                     });
         }
+        side.afterRead();
     }
 
     private static int endOfField(byte[] line, int start) {

@@ -5,18 +5,24 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /// The records that a migration keeps as settings of the target database.
-public enum DatabaseSetting {
-    STATE("quorate_migrate.state"),
-    SOURCE("quorate_migrate.source"),
-    SCHEMAS("quorate_migrate.schemas"),
-    ROLES("quorate_migrate.roles"),
-    STANDBY(MigrationNames.STANDBY_SETTING),
-    READ_ONLY("default_transaction_read_only");
+public record DatabaseSetting(String key) {
+    public static final DatabaseSetting STATE = new DatabaseSetting("quorate_migrate.state");
+    public static final DatabaseSetting SOURCE = new DatabaseSetting("quorate_migrate.source");
+    public static final DatabaseSetting SCHEMAS = new DatabaseSetting("quorate_migrate.schemas");
+    public static final DatabaseSetting ROLES = new DatabaseSetting("quorate_migrate.roles");
+    public static final DatabaseSetting COPIED_ROLES =
+            new DatabaseSetting("quorate_migrate.copied_roles");
+    public static final DatabaseSetting COPIED_SCHEMA =
+            new DatabaseSetting("quorate_migrate.copied_schema");
+    public static final DatabaseSetting STRICT = new DatabaseSetting("quorate_migrate.strict");
+    public static final DatabaseSetting STANDBY =
+            new DatabaseSetting(MigrationNames.STANDBY_SETTING);
+    public static final DatabaseSetting READ_ONLY =
+            new DatabaseSetting("default_transaction_read_only");
 
-    private final String key;
-
-    DatabaseSetting(String key) {
-        this.key = key;
+    /// Stands in for [#COPIED_ROLES], on the database of the target's URL, until the new database exists.
+    public static DatabaseSetting pendingRoles(String staging) {
+        return new DatabaseSetting("quorate_migrate." + staging);
     }
 
     public @Nullable String read(SqlClient cluster, String database) throws SQLException {

@@ -2,6 +2,7 @@ package io.quorate.server.migrate.side;
 
 import io.quorate.sql.internal.replication.ConnectionString;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ public record DumpPrograms(@Nullable Path directory) {
         Map<String, String> options = new TreeMap<>(server.options());
         options.merge(
                 "options", " -c standard_conforming_strings=on -c TimeZone=UTC", String::concat);
-        options.remove("application_name");
+        options.put("application_name", SqlClient.APPLICATION);
         ProcessBuilder builder =
                 new ProcessBuilder(
                         directory == null ? program : directory.resolve(program).toString(),
@@ -45,15 +46,18 @@ public record DumpPrograms(@Nullable Path directory) {
         environment.keySet().removeIf(name -> name.startsWith("PG"));
         environment.put("PGPASSWORD", options.getOrDefault("password", ""));
         Path errors = Files.createTempFile("quorate-migrate", ".log");
-        try {
-            Process process = builder.redirectError(errors.toFile()).start();
-            String script =
-                    new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        // With a pipe, a frozen command would stall the program while that holds its locks.
+        Path output = Files.createTempFile("quorate-migrate", ".sql");
+        try (InputStream script = Files.newInputStream(output)) {
+            Process process =
+                    builder.redirectError(errors.toFile()).redirectOutput(output.toFile()).start();
+            // It may have passwords, so it must not outlast a kill.
+            Files.delete(output);
             if (process.waitFor() != 0) {
                 throw new IOException(
                         new String(Files.readAllBytes(errors), StandardCharsets.UTF_8).strip());
             }
-            return Dump.parse(script);
+            return Dump.parse(new String(script.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException failure) {
             throw new IOException(
                     "%s\n%s must be at least as new as the source; --pg-bin names its directory."
@@ -61,6 +65,7 @@ public record DumpPrograms(@Nullable Path directory) {
                     failure);
         } finally {
             Files.delete(errors);
+            Files.deleteIfExists(output);
         }
     }
 }

@@ -57,7 +57,7 @@ public record SourceTable(
                     + """
                     SELECT r.oid, name, nspname, relname, relfilenode, relpersistence, relreplident,
                         (r.oid IN (SELECT indrelid FROM pg_index WHERE indisunique OR indisexclusion))::text,
-                        attname, attnum, attgenerated, (attnum::text = ANY ((string_to_array(indkey::text, ' '))[1:indnkeyatts]))::text,
+                        attname, concat_ws(' ', attnum, atttypid), attgenerated, (attnum::text = ANY ((string_to_array(indkey::text, ' '))[1:indnkeyatts]))::text,
                         (t.typtype = 'e' OR (b.typnamespace = 'pg_catalog'::regnamespace AND b.typname !~ '^(reg|_)'))::text
                     FROM relation r
                     LEFT JOIN pg_index ON indrelid = r.oid AND indimmediate AND indisvalid
@@ -69,7 +69,11 @@ public record SourceTable(
                     """;
 
     private record Column(
-            String name, String number, boolean isGenerated, boolean isInKey, boolean hasEquality) {
+            String name,
+            String numberAndType,
+            boolean isGenerated,
+            boolean isInKey,
+            boolean hasEquality) {
         static Column of(List<String> row) {
             return new Column(
                     row.get(8),

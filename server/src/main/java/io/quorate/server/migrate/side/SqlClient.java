@@ -1,6 +1,7 @@
 package io.quorate.server.migrate.side;
 
 import io.quorate.sql.internal.replication.DefaultTimeZone;
+import io.quorate.sql.internal.replication.LockLease;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -39,11 +40,17 @@ public final class SqlClient implements AutoCloseable {
 
     private final Connection connection;
 
-    private SqlClient(Connection connection) {
+    /// Whether the server ends this session when the command stalls.
+    private final boolean hasLease;
+
+    private boolean isInSnapshot;
+
+    private SqlClient(Connection connection, boolean hasLease) {
+        this.hasLease = hasLease;
         this.connection = connection;
     }
 
-    /// @param lockWaitMillis 0 for no limit
+    /// @param lockWaitMillis 0 for no limit. With one, the locks that the session holds also get a [LockLease]
     static SqlClient open(String url, Properties properties, int lockWaitMillis)
             throws SQLException {
         properties.setProperty("ApplicationName", APPLICATION);
@@ -52,9 +59,13 @@ public final class SqlClient implements AutoCloseable {
         properties.setProperty(
                 "preferQueryMode",
                 properties.containsKey("replication") ? "simple" : "extendedForPrepared");
-        SqlClient client = new SqlClient(DriverManager.getConnection(url, properties));
+        SqlClient client =
+                new SqlClient(DriverManager.getConnection(url, properties), lockWaitMillis > 0);
         try {
             client.execute("SET lock_timeout = " + lockWaitMillis + "; " + SETTINGS);
+            if (client.hasLease) {
+                client.execute(LockLease.OF_SESSION);
+            }
             return client;
         } catch (SQLException failure) {
             client.close();
@@ -99,6 +110,29 @@ public final class SqlClient implements AutoCloseable {
                 "SELECT set_config('TimeZone', name, true) FROM ("
                         + DefaultTimeZone.OF_DATABASE
                         + ") zone (name)");
+    }
+
+    /// Takes a snapshot for the rest of the session. It may idle without limit, since it holds locks only from [#beforeRead] to [#afterRead].
+    public void beginSnapshot() throws SQLException {
+        // Quorate takes the snapshot at the first read of a relation.
+        String read = isQuorate() ? "SELECT count(*) FROM pg_database" : "SELECT 1";
+        execute(
+                "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; SET LOCAL idle_in_transaction_session_timeout = 0; "
+                        + read
+                        + "; SAVEPOINT unlocked");
+        isInSnapshot = true;
+    }
+
+    public void beforeRead() throws SQLException {
+        if (isInSnapshot && hasLease) {
+            execute(LockLease.OF_TRANSACTION);
+        }
+    }
+
+    public void afterRead() throws SQLException {
+        if (isInSnapshot && hasLease) {
+            execute("ROLLBACK TO unlocked");
+        }
     }
 
     /// Values as text, and NULL as the empty string.
@@ -203,7 +237,7 @@ public final class SqlClient implements AutoCloseable {
 
     /// Whether an SQLSTATE stands for a lost connection, a conflict, an object in use or an unavailable server.
     public static boolean isTransient(@Nullable String sqlState) {
-        return sqlState != null && sqlState.matches("0800[01367]|40...|55006|57P0.");
+        return sqlState != null && sqlState.matches("0800[01367]|25P03|40...|55006|57P0.");
     }
 
     /// False for a transient error, and for one of the server's resources or operator.

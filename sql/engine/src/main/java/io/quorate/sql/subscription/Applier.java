@@ -196,12 +196,14 @@ final class Applier {
         long nowMicros = new SessionClock(env.clock()).nowMicros();
         long received = Math.max(position, receiver.received());
         List<String> unfollowed = watch.unfollowed();
+        Map<Long, Long> missingRows = pending.takeMissingRows();
         session.commit(
                 attempt.subscription().oid(),
                 rows -> {
                     attempt.update(
                             rows,
                             stored -> stored.advanced(position, received, sourceMicros, nowMicros));
+                    missingRows.keySet().forEach(table -> rows.markDiverged(table, position));
                     if (unfollowed != null && !unfollowed.equals(storedUnfollowed)) {
                         rows.setUnfollowed(unfollowed);
                     }
@@ -214,7 +216,7 @@ final class Applier {
                 .add(open().transactions);
         env.metrics()
                 .counter("quorate_sql_subscription_missing_rows_total")
-                .add(pending.takeMissingRows());
+                .add(missingRows.values().stream().mapToLong(Long::longValue).sum());
         batch = null;
     }
 }

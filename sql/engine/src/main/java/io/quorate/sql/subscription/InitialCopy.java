@@ -1,5 +1,6 @@
 package io.quorate.sql.subscription;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Parallel;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -21,6 +22,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Copies the tables that a subscription has yet to copy, several at once, from the snapshot of a temporary slot. Each commits with
 /// that slot's position, so a failure repeats only unfinished tables, and the stream knows which transactions a copy has.
@@ -127,8 +130,7 @@ record InitialCopy(Attempt attempt, Job job) {
             session.copy(
                     SubscribedTable.of(table, schema),
                     columns,
-                    reader.copy("COPY (" + query + ") TO STDOUT"));
-            source.unlock();
+                    unlockingAtEnd(reader.copy("COPY (" + query + ") TO STDOUT"), source));
             session.commit(
                     attempt.subscription().oid(),
                     rows -> {
@@ -138,5 +140,17 @@ record InitialCopy(Attempt attempt, Job job) {
         } catch (QuorateException error) {
             throw error.context() != null ? error : error.withContext("COPY " + table.name());
         }
+    }
+
+    /// Releases the publisher's table after its last row, since the local load may go on for long.
+    private static Supplier<@Nullable ByteSlice> unlockingAtEnd(
+            Supplier<@Nullable ByteSlice> rows, PublisherCommands source) {
+        return () -> {
+            ByteSlice batch = rows.get();
+            if (batch == null) {
+                source.unlock();
+            }
+            return batch;
+        };
     }
 }

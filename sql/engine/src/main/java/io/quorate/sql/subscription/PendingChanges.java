@@ -24,7 +24,9 @@ final class PendingChanges {
     private @Nullable Group lastCaptured;
     private boolean hasRunCode;
     private long bytes;
-    private long missingRows;
+
+    /// By the oid of each table.
+    private Map<Long, Long> missingRows = new LinkedHashMap<>();
 
     private record Group(RemoteTable remote, SubscribedTable target, List<RowChange> changes) {
         boolean takes(StreamEvent.Row row, SubscribedTable table) {
@@ -70,7 +72,10 @@ final class PendingChanges {
         for (Group group : groups.values()) {
             RemoteTable remote = group.remote();
             try {
-                missingRows += session.apply(remote, group.target(), group.changes());
+                long missing = session.apply(remote, group.target(), group.changes());
+                if (missing > 0) {
+                    missingRows.merge(group.target().oid(), missing, Long::sum);
+                }
             } catch (QuorateException error) {
                 throw error.context() != null
                         ? error
@@ -84,10 +89,10 @@ final class PendingChanges {
         bytes = 0;
     }
 
-    /// How many changes have found no row since the last call.
-    long takeMissingRows() {
-        long taken = missingRows;
-        missingRows = 0;
+    /// How many changes have found no row since the last call, by the oid of their table.
+    Map<Long, Long> takeMissingRows() {
+        Map<Long, Long> taken = missingRows;
+        missingRows = new LinkedHashMap<>();
         return taken;
     }
 }

@@ -40,10 +40,13 @@ public final class SchemaOutline {
             UNION ALL SELECT format('operator %I.%s', nspname, oprname), o.oid::text FROM pg_operator o JOIN n ON n.oid = oprnamespace
             UNION ALL SELECT format('extension %I', extname), extnamespace::text FROM pg_extension
             UNION ALL SELECT format('schema %I', nspname), concat_ws(' ', nspowner, nspacl) FROM n
-            UNION ALL SELECT format('role %I', rolname), concat_ws(' ', rolsuper, rolinherit, rolcreaterole, rolcreatedb, rolcanlogin, rolreplication, rolbypassrls, rolvaliduntil, rolconfig) FROM pg_roles
+            UNION ALL SELECT format('role %I', rolname), concat_ws(' ', rolsuper, rolinherit, rolcreaterole, rolcreatedb, rolcanlogin, rolreplication, rolbypassrls, rolconnlimit, rolvaliduntil, rolconfig) FROM pg_roles
             UNION ALL SELECT 'role ' || member::regrole, concat_ws(' ', roleid, admin_option) FROM pg_auth_members
             UNION ALL SELECT 'role ' || defaclrole::regrole, concat_ws(' ', defaclnamespace, defaclobjtype, defaclacl) FROM pg_default_acl
             """;
+
+    /// Replaces the hash of a table's definition.
+    private static final String UNSTREAMED = "%x:unstreamed";
 
     private final Map<String, Integer> definitions = new TreeMap<>();
 
@@ -53,8 +56,15 @@ public final class SchemaOutline {
     }
 
     /// For each object, the hashes of its name and of its definition.
-    public String hashes() {
-        return definitions.keySet().stream().map(this::entryOf).collect(Collectors.joining(" "));
+    ///
+    /// @param unstreamed the tables that [#changesSince] is to report for as long as they exist
+    public String hashes(Set<String> unstreamed) {
+        return definitions.keySet().stream()
+                .map(object ->
+                        unstreamed.contains(object)
+                                ? UNSTREAMED.formatted(hash(object))
+                                : entryOf(object))
+                .collect(Collectors.joining(" "));
     }
 
     /// Describes what is new, changed or dropped.
@@ -67,7 +77,9 @@ public final class SchemaOutline {
         List<String> changes = new ArrayList<>();
         for (String object : definitions.keySet()) {
             boolean existed = dropped.remove(Integer.toHexString(hash(object)));
-            if (!entries.contains(entryOf(object))) {
+            if (entries.contains(UNSTREAMED.formatted(hash(object)))) {
+                changes.add(object + " is not streamed completely");
+            } else if (!entries.contains(entryOf(object))) {
                 changes.add(object + (existed ? " has changed" : " is new"));
             }
         }

@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.internal.replication.LockLease;
 import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.internal.replication.SchemaOutline;
 import io.quorate.sql.parse.print.Identifiers;
@@ -184,6 +185,7 @@ public record PublisherCommands(Publisher publisher) {
     /// Locks a table until [#unlock]. Throws 40001 if it was rewritten or replaced after the snapshot, since in PostgreSQL it would
     /// then look empty.
     public void lock(Table table) {
+        publisher.query(LockLease.OF_TRANSACTION);
         publisher.query(table.select(List.of()) + " LIMIT 0");
         if (publisher
                 .query("SELECT 1 FROM pg_proc WHERE proname = 'pg_relation_filenode'")

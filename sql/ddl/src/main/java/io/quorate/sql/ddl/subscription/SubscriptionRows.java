@@ -100,6 +100,16 @@ public record SubscriptionRows(InternalTransaction transaction, long oid) {
         putTable(table, position);
     }
 
+    /// Raises the position of a table's copy to one that the stream has applied. That skips nothing, but it changes `srsublsn`, by
+    /// which a comparison of both sides learns that its last result no longer holds.
+    public void markDiverged(long table, long position) {
+        ByteSlice stored = transaction.statement().lockNewest(keyOf(table), RowLock.UPDATE);
+        long copied = stored == null ? UNCOPIED : Codecs.decode(COPY, stored).position();
+        if (copied != UNCOPIED && copied < position) {
+            putTable(table, position);
+        }
+    }
+
     /// Describes the publisher's tables and schema changes that the subscription does not follow.
     public List<String> unfollowed() {
         ByteSlice stored = transaction.statement().get(unfollowedKey());

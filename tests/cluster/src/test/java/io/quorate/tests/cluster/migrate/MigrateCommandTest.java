@@ -134,9 +134,7 @@ final class MigrateCommandTest {
 
         Sql.execute(from, "DROP TABLE shape; CREATE TABLE late AS SELECT 1 AS n");
         assertThat(migrate(1, "finish")).contains("only the source has CREATE TABLE public.late");
-        Sql.execute(
-                to,
-                "CREATE TABLE late (n int); ALTER TABLE late OWNER TO postgres; UPDATE item SET price = 1.5 WHERE id = 1");
+        Sql.execute(to, "CREATE TABLE late (n int); UPDATE item SET price = 1.5 WHERE id = 1");
         assertThat(migrate(1, "finish", "--accept-schema-change"))
                 .contains("these tables differ: public.item\n");
         Sql.execute(to, "UPDATE item SET price = 1.50");
@@ -148,8 +146,10 @@ final class MigrateCommandTest {
         }
         Sql.execute(from, "ALTER DATABASE " + QUOTED + " SET default_transaction_read_only = on");
         assertThat(migrate(0, "finish", "--accept-schema-change"))
-                .contains("Finished")
-                .doesNotContain("WARNING");
+                .contains(
+                        "Finished",
+                        "WARNING: public.late: only the target has ALTER TABLE public.late OWNER TO quorate")
+                .doesNotContainPattern("WARNING: (?!public.late)");
         assertThat(Sql.longs(from, LEFT_IN_SOURCE)).isEmpty();
 
         String clerk = to.replace("user=quorate", "user=clerk&password=hush-hush");

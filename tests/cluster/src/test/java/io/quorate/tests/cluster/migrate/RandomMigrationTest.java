@@ -18,7 +18,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,11 +37,12 @@ final class RandomMigrationTest {
 
     private static final String SCHEMA =
             """
-            CREATE ROLE r_staff; CREATE ROLE r_old LOGIN;
-            CREATE TABLE account (id serial PRIMARY KEY, n int); INSERT INTO account (n) SELECT generate_series(1, 500);
+            CREATE ROLE r_staff; CREATE ROLE r_old LOGIN; CREATE ROLE r_clerk IN ROLE r_staff;
+            CREATE TABLE account (id serial PRIMARY KEY, n int, obsolete int); INSERT INTO account (n) SELECT generate_series(1, 500);
             CREATE TABLE history (n int); CREATE TABLE tag (id int PRIMARY KEY); CREATE TABLE tagged (tag int UNIQUE REFERENCES tag);
             CREATE TABLE log (id serial, day int, PRIMARY KEY (day, id)) PARTITION BY LIST (day); CREATE TABLE log_old PARTITION OF log FOR VALUES IN (-1);
-            CREATE TABLE log_0 PARTITION OF log FOR VALUES IN (0); INSERT INTO log (day) VALUES (-1); SELECT lo_create(1)
+            CREATE TABLE log_0 PARTITION OF log FOR VALUES IN (0); INSERT INTO log (day) VALUES (-1); SELECT lo_create(1);
+            CREATE INDEX by_n ON account (n); GRANT SELECT ON tag TO r_staff
             """;
 
     private static final String LOAD =
@@ -67,25 +68,32 @@ final class RandomMigrationTest {
                     "SET synchronous_commit = off; UPDATE account SET n = 0 WHERE id = #",
                     "ALTER TABLE account ALTER n TYPE int USING n + #");
 
+    /// These and the changes of roles can be repeated in a target whose copy already has them.
     private static final List<String> DEFINITIONS =
             List.of(
-                    "CREATE TABLE log_# PARTITION OF log FOR VALUES IN (#)",
+                    "CREATE TABLE IF NOT EXISTS log_# PARTITION OF log FOR VALUES IN (#)",
                     "DROP TABLE IF EXISTS log_old",
-                    "ALTER TABLE account ADD c# int DEFAULT #",
-                    "CREATE INDEX i# ON account (n)",
-                    "CREATE ROLE r_# IN ROLE r_staff; GRANT SELECT ON account TO r_#",
+                    "ALTER TABLE account ADD IF NOT EXISTS c# int DEFAULT #",
+                    "ALTER TABLE account DROP IF EXISTS obsolete",
+                    "ALTER TABLE account ALTER n SET DEFAULT #",
+                    "CREATE OR REPLACE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT #'",
+                    "CREATE INDEX IF NOT EXISTS i# ON account (n)",
+                    "DROP INDEX IF EXISTS by_n");
+
+    private static final List<String> ROLES =
+            List.of(
+                    "DO $$ BEGIN CREATE ROLE r_#; EXCEPTION WHEN duplicate_object THEN NULL; END $$; GRANT r_staff TO r_#; GRANT SELECT ON account TO r_#",
                     "DROP ROLE IF EXISTS r_old",
+                    "REVOKE r_staff FROM r_clerk",
+                    "REVOKE ALL ON tag FROM r_staff",
                     "ALTER ROLE r_staff CONNECTION LIMIT #");
 
     private final Deque<String> unrepeated = new ArrayDeque<>();
     private final List<String> history = new ArrayList<>();
-    private Random random;
+    private SplittableRandom random;
     private SourceServer source;
     private NodeProcesses nodes;
     private int number;
-
-    /// Whether the schema has been copied, so that the target can repeat DDL.
-    private boolean isCreated;
 
     @Test
     void aSuccessfulFinishMeansEqualDumps(@TempDir Path directory) throws IOException {
@@ -94,11 +102,10 @@ final class RandomMigrationTest {
         Path load = Files.writeString(directory.resolve("load.sql"), LOAD);
         Seeds seeds = Seeds.of(1, 10);
         for (int seed : seeds) {
-            random = new Random(seed);
+            random = new SplittableRandom(seed);
             unrepeated.clear();
             history.clear();
             number = 0;
-            isCreated = false;
             try (SourceServer postgres =
                             new SourceServer(
                                     Files.createDirectory(directory.resolve("source" + seed)), 15);
@@ -110,7 +117,7 @@ final class RandomMigrationTest {
                                     null)) {
                 source = postgres;
                 nodes = cluster;
-                move(load);
+                move(load, seed % 3 != 2);
             } catch (SQLException | AssertionError failure) {
                 seeds.blame(seed);
                 throw new AssertionError(
@@ -120,29 +127,37 @@ final class RandomMigrationTest {
         }
     }
 
-    private void move(Path script) throws IOException, SQLException {
+    private void move(Path script, boolean verifies) throws IOException, SQLException {
         Sql.execute(source.url("postgres"), "CREATE DATABASE shop");
         Sql.execute(source.url("shop"), SCHEMA);
         ProcessBuilder load =
                 source.client(
                         "pgbench", "-n", "-R", "10", "-T", "3600", "-f", script.toString(), "shop");
         try (Subprocess _ = new Subprocess(load)) {
-            disturb(
-                    "start",
-                    List.of("Copying the roles", "Creating the subscription", "Subscription:"));
-            assertThat(run("start").succeeded).isTrue();
-        }
-        isCreated = true;
-        try (Subprocess _ = new Subprocess(load)) {
-            disturb("verify", List.of("Comparing", "Sequences are set", "Table 1"));
+            disturb("check", List.of("Checking the source", "Loading its roles"));
         }
         try (Subprocess _ = new Subprocess(load)) {
-            repeatDefinitions();
-            Report first = run("verify");
-            assertThat(first.succeeded || run("verify", first.remedies()).succeeded).isTrue();
+            Report started =
+                    disturb(
+                            "start",
+                            List.of(
+                                    "Loading its roles",
+                                    "Copying the roles",
+                                    "Blockers:",
+                                    "Creating the subscription",
+                                    "Subscription:"));
+            // A role that has changed since an interrupted copy is an ACCESS finding, and a new
+            // column stops the stream.
+            if (!started.succeeded && !run("start", "--accept-wider-access").succeeded) {
+                repeatDefinitions();
+                assertThat(run("start").succeeded).isTrue();
+            }
+        }
+        if (verifies) {
+            verify(load);
         }
         change();
-        if (random.nextBoolean()) {
+        if (random.nextInt(4) > 0) {
             repeatDefinitions();
         }
         Report last =
@@ -157,6 +172,20 @@ final class RandomMigrationTest {
         assertThat(dump(target())).containsExactlyInAnyOrderElementsOf(dump(source.url("shop")));
         assertThat(Sql.longs(source.url("shop"), "SELECT 1 FROM pg_replication_slots")).isEmpty();
         assertThat(nodes.halts()).isEmpty();
+    }
+
+    private void verify(ProcessBuilder load) throws IOException, SQLException {
+        if (random.nextInt(4) > 0) {
+            repeatDefinitions();
+        }
+        try (Subprocess _ = new Subprocess(load)) {
+            disturb("verify", List.of("Comparing", "Sequences are set", "Table 1"));
+        }
+        try (Subprocess _ = new Subprocess(load)) {
+            repeatDefinitions();
+            Report first = run("verify");
+            assertThat(first.succeeded || run("verify", first.remedies()).succeeded).isTrue();
+        }
     }
 
     private record Report(boolean succeeded, String output) {
@@ -213,10 +242,11 @@ final class RandomMigrationTest {
     }
 
     private void change() throws SQLException {
-        for (int left = 1 + random.nextInt(6); left > 0; left--) {
-            boolean isDefinition = isCreated && random.nextInt(4) == 0;
+        for (int left = 1 + random.nextInt(8); left > 0; left--) {
+            int kind = random.nextInt(4);
+            boolean isDefinition = kind < 2;
             String statement =
-                    pick(isDefinition ? DEFINITIONS : WRITES)
+                    pick(List.of(DEFINITIONS, ROLES, WRITES, WRITES).get(kind))
                             .replace("#", Integer.toString(++number));
             history.add(statement);
             Sql.execute(source.url("shop"), "SET track_counts = off; " + statement);

@@ -3,6 +3,7 @@ package io.quorate.tests.cluster.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tests.cluster.Subprocess;
 import io.quorate.tools.bank.cluster.NodeProcesses;
@@ -33,13 +34,20 @@ final class ShortMigrationTest {
             Sql.execute(
                     from,
                     "SET track_counts = off; DELETE FROM t WHERE id = 1; UPDATE t SET n = 21 WHERE id = 2; INSERT INTO t (n) VALUES (40)");
-            assertThat(Subprocess.run(0, source.migrate("postgres", "shop", nodes, "finish")))
+            assertThat(
+                            Subprocess.run(
+                                    0,
+                                    source.migrate(
+                                            "postgres", "shop", nodes, "finish", "--reverse")))
                     .contains("public.t is equal, 2 changed rows");
 
             assertThat(Sql.longs(to, "SELECT n FROM t ORDER BY id")).containsExactly(21L, 30L, 40L);
             assertThat(Sql.longs(to, "INSERT INTO t (n) VALUES (50) RETURNING id"))
                     .containsExactly(5L);
             assertThat(Sql.longs(from, "SELECT 1 FROM pg_replication_slots")).isEmpty();
+            Await.until(
+                    "the source follows",
+                    () -> !Sql.longs(from, "SELECT 1 FROM t WHERE n = 50").isEmpty());
         }
     }
 }

@@ -101,6 +101,13 @@ final class StandbyTest {
             Sql.execute(
                     from,
                     "INSERT INTO sale (day) VALUES (1); SELECT setval('ticket', 41), lo_put(7, 0, 'newer')");
+            String unstreamed =
+                    "CREATE TABLE derived (n int, m int GENERATED ALWAYS AS (n) STORED)";
+            Sql.execute(from, unstreamed);
+            Sql.execute(to, "BEGIN READ WRITE;" + unstreamed + "; COMMIT");
+            run(0, "standby", "create");
+            await(
+                    "quorate_internal.subscriptions WHERE state = 'incomplete' AND unfollowed = 'public.derived is not streamed completely'");
             run(0, "standby", "promote");
             assertThat(
                             Sql.longs(

@@ -90,8 +90,7 @@ final class VerifyTest {
         Sql.execute(to, "SET ROLE postgres;" + added + "ALTER TABLE t SET (reference)");
 
         assertThatThrownBy(() -> migration().finish(true))
-                .hasMessageContaining(
-                        "differ: ann, gone, public.log, public.log_1, public.log_pkey, public.t\n");
+                .hasMessageContaining("differ: ann, gone, public.log, public.log_1, public.t\n");
         assertThat(printed)
                 .contains(
                         "only the target has CREATE TABLE public.log_1",
@@ -167,6 +166,125 @@ final class VerifyTest {
     }
 
     @Test
+    void withoutVerifyTheOperatorsOwnChangesCauseWarnings() throws Exception {
+        create(
+                "own",
+                """
+                CREATE USER app; CREATE USER bob PASSWORD 'a'; CREATE FUNCTION f(point) RETURNS int RETURN 1; CREATE FUNCTION g() RETURNS int RETURN 1;
+                CREATE TABLE t (id int PRIMARY KEY, n int) PARTITION BY LIST (id)
+                """);
+        consent = new Consent(true, true);
+        migration().start();
+        consent = new Consent(false, false);
+        write("ALTER ROLE app NOLOGIN; ALTER ROLE bob PASSWORD 'b'");
+        Sql.execute(
+                to,
+                """
+                CREATE INDEX ON t (n); CREATE ROLE monitor; GRANT SELECT ON t TO monitor; ALTER ROLE bob PASSWORD 'b'; CREATE TABLE notes AS SELECT 1;
+                CREATE TABLE t_1 PARTITION OF t FOR VALUES IN (1); INSERT INTO t VALUES (1)
+                """);
+        assertThatThrownBy(() -> migration().finish(false))
+                .hasMessageContaining("these tables differ: public.t_1\n");
+
+        write(
+                "CREATE OR REPLACE FUNCTION g() RETURNS int RETURN 2; ALTER TABLE t DROP n, ADD m int");
+        Sql.execute(to, "DELETE FROM t; ALTER TABLE t ADD m int");
+        assertThatThrownBy(() -> migration().finish(true))
+                .hasMessageContaining("differ: public.g, public.t\n");
+
+        Sql.execute(
+                to,
+                "CREATE OR REPLACE FUNCTION g() RETURNS int RETURN 1 + 1; ALTER TABLE t DROP n");
+        migration().finish(true);
+        assertThat(printed)
+                .contains(
+                        "WARNING: app",
+                        "WARNING: bob",
+                        "WARNING: monitor",
+                        "WARNING: public.notes",
+                        "WARNING: public.g");
+
+        write("DROP ROLE bob");
+        assertThatThrownBy(() -> migration().finish(true)).hasMessageContaining("differ: bob\n");
+    }
+
+    @Test
+    void afterVerifyEachDifferenceNeedsConsentEachTime() throws Exception {
+        create("strict", "CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1)");
+        migration().start();
+        Sql.execute(to, "CREATE INDEX ON t (n)");
+        write("ALTER DATABASE strict SET app.mode = 1");
+        Consent given = new Consent(false, true, Set.of("public.t", "strict"), Set.of());
+        consent = given;
+        verify();
+        consent = new Consent(false, true);
+        assertThatThrownBy(() -> migration().finish(false))
+                .hasMessageContaining("differ: public.t, strict\n");
+        consent = given;
+        migration().finish(false);
+        assertThat(printed).contains("0 changed rows").doesNotContain("staging");
+
+        Sql.execute(to, "UPDATE t SET n = 1");
+        migration().finish(false);
+        write("UPDATE t SET n = 1");
+        assertThatThrownBy(() -> migration().finish(false)).hasMessageContaining("written since");
+    }
+
+    @Test
+    void aRoleThatIsDroppedAfterAnInterruptedStartDiffers() throws Exception {
+        create("interrupted", "CREATE USER leaver");
+        assertThatThrownBy(migration("Blockers:", Assertions::fail)::start)
+                .isInstanceOf(AssertionError.class);
+        write("DROP ROLE leaver");
+        migration().start();
+        assertThatThrownBy(() -> migration().finish(false))
+                .hasMessageContaining("differ: leaver\n");
+        migration().detach();
+    }
+
+    @Test
+    void anUpdateThatFindsNoRowVoidsTheResult() throws Exception {
+        create("missed", "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)");
+        migration().start();
+        verify();
+        Sql.execute(to, "DELETE FROM t");
+        write("UPDATE t SET id = 2");
+        assertThatThrownBy(() -> migration().finish(false))
+                .hasMessageContaining("differ: public.t\n");
+        migration().detach();
+    }
+
+    @Test
+    void aStalledCopyGivesWayToDdl() throws Exception {
+        create("stalled", "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)");
+        assertThatThrownBy(migration("Creating the subscription", Assertions::fail)::start)
+                .isInstanceOf(AssertionError.class);
+        try (Connection holder = DriverManager.getConnection(to);
+                Statement statement = holder.createStatement()) {
+            statement.execute("BEGIN; LOCK t IN SHARE MODE");
+            migration(
+                            "0 of 1 tables copied",
+                            () -> {
+                                if (printed.indexOf("Giving way") < 0) {
+                                    Await.until(
+                                            "the copy has its lock",
+                                            () ->
+                                                    !Sql.longs(
+                                                                    from,
+                                                                    "SELECT 1 FROM pg_locks WHERE relation = 't'::regclass")
+                                                            .isEmpty());
+                                    write(
+                                            "SET lock_timeout = '30s'; ALTER TABLE t ALTER id TYPE int USING 2");
+                                    statement.execute("COMMIT");
+                                }
+                            })
+                    .start();
+        }
+        assertThat(Sql.longs(to, "TABLE t")).containsExactly(2L);
+        migration().detach();
+    }
+
+    @Test
     void aSkippedTransactionVoidsTheResult() throws Exception {
         create("skipped", "CREATE TABLE t (id int PRIMARY KEY)");
         migration().start();
@@ -214,7 +332,6 @@ final class VerifyTest {
         write(
                 "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'mover'; INSERT INTO t VALUES (1)");
         options = Map.of("user", "mover", "password", "new");
-        consent = new Consent(false, true, Set.of("mover"), Set.of());
 
         // The command itself waits for this write, so only its watcher can release the locks.
         assertThatThrownBy(() ->
@@ -227,6 +344,7 @@ final class VerifyTest {
                 .hasMessageContaining("still written: public.t");
         migration().finish(false);
         assertThat(Sql.longs(to, "TABLE t ORDER BY 1")).containsExactly(1L, 2L);
+        assertThat(printed).contains("WARNING: mover: the role differs in its password");
     }
 
     @Test
@@ -278,6 +396,11 @@ final class VerifyTest {
                 "back",
                 "CREATE TABLE t (id serial PRIMARY KEY); CREATE TABLE keyless AS VALUES (1), (2); CREATE TABLE document AS SELECT '1'::json AS j");
         migration().start();
+        write("ALTER DATABASE back SET default_transaction_read_only = on");
+        String wrong = target().address("absent").withPasswords();
+        assertThatThrownBy(() -> migration().finish(false, Set.of(), wrong))
+                .hasMessageContaining("the source cannot subscribe");
+        assertThat(Sql.longs(to, LEFTOVERS)).isEmpty();
         migration().finish(false, Set.of(), target().address(database).withPasswords());
         assertThat(printed).contains("WARNING: public.document has no usable replica identity");
 
@@ -288,6 +411,7 @@ final class VerifyTest {
         assertThatThrownBy(() -> migration().finish(false))
                 .hasMessageContaining("the source follows");
         migration().revert(Set.of());
+        Sql.execute(source.url("postgres"), "ALTER DATABASE back RESET ALL");
         assertThat(
                         Sql.longs(
                                 from,

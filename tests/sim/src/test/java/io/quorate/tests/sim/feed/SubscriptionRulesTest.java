@@ -3,6 +3,7 @@ package io.quorate.tests.sim.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.common.codec.VersionRange;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.SimWorld;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
@@ -11,6 +12,7 @@ import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.schema.Gateways;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /// Conflicts, privileges and copies of a subscription, in a simulated cluster without faults.
@@ -151,9 +153,31 @@ class SubscriptionRulesTest {
         });
     }
 
+    @Test
+    void anUnsubscribedTableShowsFromVersionFive() {
+        run(() -> assertThat(stateAfterPublishingATable()).isEqualTo("incomplete"));
+        run(
+                world -> Gateways.withHolds(world, SplitConfig.STANDARD, new VersionRange(4, 4)),
+                () -> assertThat(stateAfterPublishingATable()).isEqualTo("streaming"));
+    }
+
+    private String stateAfterPublishingATable() {
+        target.execute(SUBSCRIBE + " WITH (enabled = false)");
+        FeedWorkload.script(
+                source, "CREATE TABLE late (k int); ALTER PUBLICATION p ADD TABLE late");
+        target.execute("ALTER SUBSCRIPTION s ENABLE");
+        awaitApplied(source, target);
+        target.execute("SELECT pg_sleep(3)");
+        return text(target, "SELECT state" + STATUS);
+    }
+
     private void run(Runnable scenario) {
+        run(world -> Gateways.withHolds(world, SplitConfig.STANDARD), scenario);
+    }
+
+    private void run(Function<SimWorld, Gateways> cluster, Runnable scenario) {
         try (SimWorld world = new SimWorld(1)) {
-            gateways = Gateways.withHolds(world, SplitConfig.STANDARD);
+            gateways = cluster.apply(world);
             SimPublisher.serve(gateways, () -> false);
             world.run(
                     world.env(),
