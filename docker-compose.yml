@@ -20,28 +20,50 @@ x-node: &node
 services:
   n1:
     <<: *node
-    command: ["node", "--id", "1", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
-      "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433",
+    command: ["node", "--advertise", "n1:7433", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
+      "--join", "n1:7433,n2:7433,n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433",
       "--http-host", "0.0.0.0",
       "--certs", "/etc/quorate/certs"]
     ports: ["127.0.0.1:5433:5433", "127.0.0.1:8433:8433"]
     volumes: ["n1:/var/lib/quorate", "certs:/etc/quorate/certs:ro"]
   n2:
     <<: *node
-    command: ["node", "--id", "2", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
-      "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433",
+    command: ["node", "--advertise", "n2:7433", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
+      "--join", "n1:7433,n2:7433,n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433",
       "--http-host", "0.0.0.0",
       "--certs", "/etc/quorate/certs"]
     ports: ["127.0.0.1:5434:5433", "127.0.0.1:8434:8433"]
     volumes: ["n2:/var/lib/quorate", "certs:/etc/quorate/certs:ro"]
   n3:
     <<: *node
-    command: ["node", "--id", "3", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
-      "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433",
+    command: ["node", "--advertise", "n3:7433", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
+      "--join", "n1:7433,n2:7433,n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433",
       "--http-host", "0.0.0.0",
       "--certs", "/etc/quorate/certs"]
     ports: ["127.0.0.1:5435:5433", "127.0.0.1:8435:8433"]
     volumes: ["n3:/var/lib/quorate", "certs:/etc/quorate/certs:ro"]
+  # Bootstraps the cluster once, and notes that in its volume, so that nodes whose volumes are lost never become an empty database.
+  # It then stays idle, because `up --wait` fails for a container that has exited.
+  init:
+    build: .
+    pull_policy: build
+    restart: on-failure
+    stop_signal: SIGKILL
+    entrypoint:
+      - bash
+      - -ec
+      - |
+        if [ ! -e /var/lib/quorate/bootstrapped ]; then
+          quorate init --join n1:7433,n2:7433,n3:7433 --certs /etc/quorate/certs
+          : >/var/lib/quorate/bootstrapped
+        fi
+        exec sleep infinity
+    healthcheck:
+      disable: true
+    volumes: ["init:/var/lib/quorate", "certs:/etc/quorate/certs:ro"]
+    depends_on:
+      certificates:
+        condition: service_completed_successfully
   # Makes the certificate authority once, and a new node certificate each time. The nodes cannot read the authority's key.
   certificates:
     build: .
@@ -62,11 +84,12 @@ services:
     entrypoint: ["chown", "-R", "10001:10001", "/volumes"]
     healthcheck:
       disable: true
-    volumes: ["n1:/volumes/n1", "n2:/volumes/n2", "n3:/volumes/n3", "ca:/volumes/ca", "certs:/volumes/certs"]
+    volumes: ["n1:/volumes/n1", "n2:/volumes/n2", "n3:/volumes/n3", "init:/volumes/init", "ca:/volumes/ca", "certs:/volumes/certs"]
 
 volumes:
   ca:
   certs:
+  init:
   n1:
   n2:
   n3:

@@ -1,4 +1,6 @@
 # Three nodes with TLS, for Kubernetes 1.31 or later. docs/deployment.md shows how to make the image and the two secrets.
+# Empty volumes wait for their cluster. To make a new one, run once:
+#   kubectl exec quorate-1 -- quorate init
 apiVersion: v1
 kind: Service
 metadata:
@@ -42,9 +44,8 @@ spec:
   replicas: 3
   ordinals:
     start: 1
-  # A majority must start together. Updates still replace one pod at a time.
+  # A majority must start together. An update may then stop a pod while another is not ready, so preStop checks again.
   podManagementPolicy: Parallel
-  minReadySeconds: 15
   selector:
     matchLabels:
       app.kubernetes.io/name: quorate
@@ -57,8 +58,8 @@ spec:
         prometheus.io/port: "8433"
         prometheus.io/path: /metrics
     spec:
-      # The wait for a safe moment, the longest drain, and the stop.
-      terminationGracePeriodSeconds: 210
+      # Kubernetes needs a limit for preStop. A day leaves time to repair the node that it waits for.
+      terminationGracePeriodSeconds: 86400
       automountServiceAccountToken: false
       # Kubernetes would set QUORATE_* variables for the services.
       enableServiceLinks: false
@@ -87,15 +88,11 @@ spec:
       containers:
         - name: quorate
           image: registry.example.com/quorate:tag
-          # The first three pods bootstrap the cluster, and later ones join it.
+          # On an empty volume this rebuilds the node that has the address, or else adds a new one.
           command:
             - bash
             - -c
-            - |
-              if ((ORDINAL <= 3)); then
-                exec quorate node --id $ORDINAL --peers 1=quorate-1.quorate-peers:7433,2=quorate-2.quorate-peers:7433,3=quorate-3.quorate-peers:7433
-              fi
-              exec quorate node --advertise quorate-$ORDINAL.quorate-peers:7433 --join quorate-1.quorate-peers:7433,quorate-2.quorate-peers:7433
+            - exec quorate node --advertise quorate-$ORDINAL.quorate-peers:7433
           env:
             - name: ORDINAL
               valueFrom:
@@ -112,6 +109,7 @@ spec:
             # The volume's root belongs to root, so the node could not make it private.
             - {name: QUORATE_DATA, value: /var/lib/quorate/data}
             - {name: QUORATE_CERTS, value: /etc/quorate/certs}
+            - {name: QUORATE_JOIN, value: "quorate-1.quorate-peers:7433,quorate-2.quorate-peers:7433,quorate-3.quorate-peers:7433"}
             - {name: QUORATE_LISTEN, value: "0.0.0.0:7433"}
             - {name: QUORATE_PG_HOST, value: 0.0.0.0}
             - {name: QUORATE_PG_PORT, value: "5433"}
@@ -126,11 +124,13 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 90
+            terminationGracePeriodSeconds: 30
           livenessProbe:
             httpGet: {path: /health/live, port: http}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 30
           # Fails until the node's replicas have caught up, which holds back updates and evictions of the other pods.
           readinessProbe:
             httpGet: {path: /health/ready, port: http}
@@ -138,7 +138,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 3
           lifecycle:
-            # A drain is refused while the cluster needs this node. A hook can only delay the stop, so it waits a minute.
+            # Holds the stop back while the cluster needs this node. docs/deployment.md shows how to override it.
             preStop:
               exec:
                 command:
@@ -146,11 +146,7 @@ spec:
                   - -c
                   - |
                     unset QUORATE_JAVA_OPTS
-                    while ((SECONDS < 60)); do
-                      quorate drain self --delay 5 --url postgresql://127.0.0.1:5433 && exit
-                      sleep 5
-                    done
-                    quorate drain self --force --url postgresql://127.0.0.1:5433
+                    exec quorate drain self --wait --delay 5 --url postgresql://127.0.0.1:5433
           resources:
             requests: {cpu: "2", memory: 4Gi}
             limits: {memory: 4Gi}

@@ -10,6 +10,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,7 +35,6 @@ final class Peer {
     private static final long UNSHARED_NANOS = 10_000_000_000L;
 
     private final NodeId id;
-    private final InetSocketAddress address;
     private final Dialer dialer;
     private final Host host;
     private final ReentrantLock lock = new ReentrantLock();
@@ -43,6 +43,12 @@ final class Peer {
     private final Map<Priority, Promise<Link>> links = new ConcurrentHashMap<>();
 
     private volatile boolean closed; // written under lock
+
+    /// Where the peer may be. Guarded by `lock`.
+    private List<InetSocketAddress> addresses;
+
+    /// The one of them that is dialed, until that fails. Guarded by `lock`.
+    private InetSocketAddress address;
 
     /// Whether an outage was logged and has not ended.
     private final AtomicBoolean unreachable = new AtomicBoolean();
@@ -74,15 +80,26 @@ final class Peer {
         void take(Frame.Message message);
     }
 
-    Peer(NodeId id, InetSocketAddress address, Dialer dialer, Host host) {
+    Peer(NodeId id, List<InetSocketAddress> addresses, Dialer dialer, Host host) {
         this.id = id;
-        this.address = address;
+        this.addresses = addresses;
+        address = addresses.getFirst();
         this.dialer = dialer;
         this.host = host;
     }
 
-    InetSocketAddress address() {
-        return address;
+    /// Replaces the addresses. Returns false, and changes nothing, if they lack the one in use.
+    boolean updateAddresses(List<InetSocketAddress> updated) {
+        lock.lock();
+        try {
+            if (!updated.contains(address)) {
+                return false;
+            }
+            addresses = updated;
+            return true;
+        } finally {
+            lock.unlock();
+        }
     }
 
     CallResult<Frame.Reply> call(Env env, String service, ByteSlice request, long timeoutNanos) {
@@ -171,9 +188,10 @@ final class Peer {
             process = Frame.NO_PROCESS;
         }
         Promise<Link> opened = new Promise<>();
-        Outgoing outgoing = new Outgoing(priority);
+        InetSocketAddress dialed = address;
+        Outgoing outgoing = new Outgoing(priority, dialed);
         dialer.dial(
-                address,
+                dialed,
                 outgoing,
                 channel -> {
                     Outbox.of(channel).send(host.hello(id, priority));
@@ -182,19 +200,32 @@ final class Peer {
                     }
                 },
                 why -> {
-                    logOutage(why);
+                    logOutage(dialed, why);
+                    skip(dialed);
                     opened.complete(new Link(null, why));
                 });
         return opened;
     }
 
-    private void logOutage(String why) {
+    /// Moves on to the next address, unless another connection's failure has done so.
+    private void skip(InetSocketAddress failed) {
+        lock.lock();
+        try {
+            if (address.equals(failed)) {
+                address = addresses.get((addresses.indexOf(failed) + 1) % addresses.size());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void logOutage(InetSocketAddress dialed, String why) {
         if (!closed && unreachable.compareAndSet(false, true)) {
             log.warn(
                     "peer unreachable node={} address={}:{} reason=\"{}\"",
                     id,
-                    address.getHostString(),
-                    address.getPort(),
+                    dialed.getHostString(),
+                    dialed.getPort(),
                     why);
         }
     }
@@ -209,11 +240,13 @@ final class Peer {
     /// A connection that this node has opened.
     private final class Outgoing extends FrameHandler {
         private final Priority priority;
+        private final InetSocketAddress dialed;
         private final Requests requests;
         private volatile @Nullable Connection connection;
         private boolean isAdmitted;
 
-        private Outgoing(Priority priority) {
+        private Outgoing(Priority priority, InetSocketAddress dialed) {
+            this.dialed = dialed;
             this.priority = priority;
             requests = host.requestsFrom(id, priority);
         }
@@ -244,7 +277,10 @@ final class Peer {
 
         @Override
         void closed(String reason) {
-            logOutage(reason);
+            logOutage(dialed, reason);
+            if (!isAdmitted) {
+                skip(dialed);
+            }
         }
 
         /// Opens the other connections ahead of their use, because a message is dropped while its connection is down.

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -42,6 +43,9 @@ import org.slf4j.LoggerFactory;
 /// The network between processes. Each node keeps one connection per [Priority] to every other, over which its calls
 /// go out and their replies come back; its messages travel there too. Two nodes [share][Peer] one for foreground traffic.
 public final class TcpNetwork implements Network, AutoCloseable {
+    /// Stands for a process that listens before it has a node id. Only guests reach it.
+    public static final NodeId UNNUMBERED = new NodeId(Integer.MAX_VALUE);
+
     private static final Logger log = LoggerFactory.getLogger(TcpNetwork.class);
 
     private static final long WARNING_INTERVAL_NANOS = 10_000_000_000L;
@@ -174,12 +178,20 @@ public final class TcpNetwork implements Network, AutoCloseable {
         env = nodeEnv;
     }
 
-    /// Replaces the addresses of the other nodes. Connections to nodes that are gone or have moved are closed.
+    /// As [#setRoutes], with one address for each node.
     public void setPeers(Map<NodeId, InetSocketAddress> others) {
+        Map<NodeId, List<InetSocketAddress>> routes = new TreeMap<>();
+        others.forEach((id, address) -> routes.put(id, List.of(address)));
+        setRoutes(routes);
+    }
+
+    /// Replaces the addresses of the other nodes. Those of one node are tried in turn until it answers. Connections to nodes that are
+    /// gone or have moved are closed.
+    public void setRoutes(Map<NodeId, List<InetSocketAddress>> others) {
         changingPeers.lock();
         try {
             peers.forEach((id, peer) -> {
-                if (!peer.address().equals(others.get(id))) {
+                if (!peer.updateAddresses(others.getOrDefault(id, List.of()))) {
                     peers.remove(id);
                     peer.close();
                 }
@@ -408,6 +420,11 @@ public final class TcpNetwork implements Network, AutoCloseable {
                 refuse(channel, sender(hello) + " is of another cluster; check --cluster");
             } else if (!hello.versions().overlaps(VersionRange.SUPPORTED)) {
                 refuse(channel, incompatibility(hello));
+            } else if (hello.target() != 0 && node.equals(UNNUMBERED)) {
+                refuse(
+                        channel,
+                        "%s expects n%d here, but this node has an empty directory and finds no cluster at its --join"
+                                .formatted(sender(hello), hello.target()));
             } else if (hello.target() != 0 && hello.target() != node.value()) {
                 refuse(
                         channel,

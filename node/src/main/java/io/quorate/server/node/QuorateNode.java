@@ -25,6 +25,7 @@ import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.raftstore.internal.ForeignNodes;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
@@ -216,6 +217,9 @@ public final class QuorateNode implements AutoCloseable {
             env.network().serve(DrainWire.SERVICE, (_, request) -> drain.take(request));
 
             startPlacement(directory, placement);
+            components.add(
+                    new ForeignNodes(machine, raft::clusterHealth, raft.healthModel()),
+                    ForeignNodes::close);
             // Garbage collection must know of this node before it runs a transaction.
             components.start(() -> registry.register(self), registry::close);
             machine.network()

@@ -59,7 +59,7 @@ public final class Founder {
         while (true) {
             Charter known = known();
             if (known != null) {
-                env.tasks().start("tell-charter", () -> tell(known));
+                env.tasks().start("tell-charter", () -> ask(nodes, new Question.Learn(known)));
                 return known;
             }
             SortedMap<NodeId, Answer> answers = ask(nodes, new Question.Look());
@@ -129,22 +129,6 @@ public final class Founder {
             }
         });
         return new Charter(1L + env.random().nextInt(Integer.MAX_VALUE), voters);
-    }
-
-    private void tell(Charter charter) {
-        ask(nodes, new Question.Learn(charter))
-                .forEach((node, answer) -> {
-                    if (answer instanceof Answer.Founded(Charter other) && !other.equals(charter)) {
-                        log.error(
-                                "{} belongs to another founding of the cluster: {}, not {}. Most nodes had"
-                                        + " lost their data when it was founded again. The two do not talk"
-                                        + " to each other. Keep the data that you need, and start the"
-                                        + " other nodes with empty directories.",
-                                node,
-                                other,
-                                charter);
-                    }
-                });
     }
 
     private @Nullable Charter known() {

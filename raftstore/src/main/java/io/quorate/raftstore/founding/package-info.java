@@ -35,7 +35,7 @@
 /// disk while the remaining ones are down, the two look like a new cluster, to themselves and to
 /// anybody: they found one. This, and the loss of most disks at once, are the only ways to two foundings.
 /// Nodes of different foundings do not hear each other ([ClusterEnv]), so the old data is neither
-/// mixed with the new nor overwritten, and the log says what happened.
+/// mixed with the new nor overwritten, and [io.quorate.raftstore.internal.ForeignNodes] reports it.
 @NullMarked
 package io.quorate.raftstore.founding;
 

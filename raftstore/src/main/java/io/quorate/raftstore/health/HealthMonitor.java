@@ -45,6 +45,7 @@ public final class HealthMonitor implements HealthModel {
     private volatile Duration stallTimeout = STALL_TIMEOUT;
     private volatile @Nullable Heartbeats heartbeats;
     private volatile @Nullable Clocks clocks;
+    private volatile List<ClusterHealth.Foreign> foreign = List.of();
     private volatile Consumer<Set<NodeId>> unresponsive = _ -> {};
 
     /// Starts the thread.
@@ -67,13 +68,13 @@ public final class HealthMonitor implements HealthModel {
     /// As [io.quorate.raftstore.RaftStore#clusterHealth].
     public ClusterHealth view() {
         Heartbeats joined = heartbeats;
-        return joined == null ? ClusterHealth.EMPTY : joined.view();
+        return joined == null ? ClusterHealth.EMPTY : joined.view().withForeign(foreign);
     }
 
     /// As [io.quorate.raftstore.RaftStore#probeHealth].
     public ClusterHealth probe() {
         Heartbeats joined = heartbeats;
-        return joined == null ? ClusterHealth.EMPTY : joined.probe();
+        return joined == null ? ClusterHealth.EMPTY : joined.probe().withForeign(foreign);
     }
 
     /// Has the clocks compared that the heartbeats have read.
@@ -105,6 +106,11 @@ public final class HealthMonitor implements HealthModel {
     @Override
     public void onClocks(@Nullable Clocks listener) {
         clocks = listener;
+    }
+
+    @Override
+    public void noteForeign(List<ClusterHealth.Foreign> found) {
+        foreign = found;
     }
 
     public void stop() {

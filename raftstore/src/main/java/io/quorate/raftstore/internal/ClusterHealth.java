@@ -9,8 +9,17 @@ import org.jspecify.annotations.Nullable;
 /// The disks, pauses and links of all members, as one node knows them. Immutable.
 ///
 /// Each node measures itself and its own links. Heartbeats spread the figures, through a third node where a link is down.
-public record ClusterHealth(SortedMap<NodeId, Member> members) {
+///
+/// @param foreign the members that run with the data of another cluster
+public record ClusterHealth(SortedMap<NodeId, Member> members, List<Foreign> foreign) {
     public static final ClusterHealth EMPTY = new ClusterHealth(Collections.emptySortedMap());
+
+    public ClusterHealth(SortedMap<NodeId, Member> members) {
+        this(members, List.of());
+    }
+
+    /// A node of another cluster. Clusters are named by the ids of their bootstraps.
+    public record Foreign(NodeId node, long cluster, long ownCluster) {}
 
     /// @param isUp whether this node reaches it, or hears of a node that does
     /// @param vitals null without a recent report
@@ -63,6 +72,12 @@ public record ClusterHealth(SortedMap<NodeId, Member> members) {
         public String label() {
             return label;
         }
+    }
+
+    /// Adds what [ForeignNodes] has last found, except for nodes that have come up since.
+    public ClusterHealth withForeign(List<Foreign> found) {
+        return new ClusterHealth(
+                members, found.stream().filter(each -> !isUp(each.node())).toList());
     }
 
     public @Nullable Member member(NodeId node) {

@@ -24,6 +24,9 @@ public record Diagnosis(ClusterHealth health) {
     /// @param host null if the node did not report it
     public List<String> problems(NodeId node, NodeHealth.@Nullable Host host) {
         List<String> problems = new ArrayList<>();
+        health.foreign().stream()
+                .filter(each -> each.node().equals(node))
+                .forEach(each -> problems.add(describe(each)));
         Member member = health.member(node);
         Vitals vitals = member == null ? null : member.vitals();
         if (member != null && vitals != null) {
@@ -77,7 +80,9 @@ public record Diagnosis(ClusterHealth health) {
     /// The likely causes of a failed request, in one line; empty if nothing is known to be wrong.
     public String causes() {
         List<String> all = new ArrayList<>();
-        down().forEach(node -> all.add(name(node) + " does not answer"));
+        List<NodeId> silent = new ArrayList<>(down());
+        health.foreign().forEach(each -> silent.remove(each.node()));
+        silent.forEach(node -> all.add(name(node) + " does not answer"));
         health.members().keySet().forEach(node -> all.addAll(problems(node, null)));
         health.nodesWith(Fault.SLOW_LINKS)
                 .forEach(node -> all.add("the links of " + name(node) + " are slow"));
@@ -97,7 +102,15 @@ public record Diagnosis(ClusterHealth health) {
                 .withHint(append(error.hint(), advice()));
     }
 
+    static String describe(ClusterHealth.Foreign foreign) {
+        return "there are two clusters: this is cluster %d, and %s holds the data of cluster %d, which may be its last copy"
+                .formatted(foreign.ownCluster(), name(foreign.node()), foreign.cluster());
+    }
+
     private String advice() {
+        if (!health.foreign().isEmpty()) {
+            return "Delete no data directory. Stop the nodes that have started on empty or wrong volumes, and give them their own again.";
+        }
         if (lacksMajority()) {
             return "This node reaches no majority. Try another node, and restart or reconnect the missing ones."
                     + " If a majority is lost for good, see `quorate recover`.";

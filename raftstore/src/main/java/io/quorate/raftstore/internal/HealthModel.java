@@ -2,6 +2,7 @@ package io.quorate.raftstore.internal;
 
 import io.quorate.common.env.NodeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,9 @@ public interface HealthModel {
 
     /// Sets the receiver of the other nodes' wall clocks; null for none.
     void onClocks(@Nullable Clocks listener);
+
+    /// Sets the members that run with the data of another cluster.
+    void noteForeign(List<ClusterHealth.Foreign> found);
 
     interface Clocks {
         /// By how much the oracle is ahead of the wall time; null unless this node leads it.

@@ -59,7 +59,7 @@ final class Configuration implements IParameterPreprocessor {
         this.environment = environment;
     }
 
-    /// Applies to the subcommands that have `--config`.
+    /// Applies to the subcommands that have `--config`. `init` takes only the variables, so that it can run in a node's environment.
     void install(CommandLine root) {
         IParameterExceptionHandler usual = root.getParameterExceptionHandler();
         root.setParameterExceptionHandler((wrong, arguments) -> {
@@ -70,7 +70,8 @@ final class Configuration implements IParameterPreprocessor {
             return usual.handleParseException(wrong, arguments);
         });
         for (CommandLine command : root.getSubcommands().values()) {
-            if (command.getCommandSpec().findOption(CONFIG) != null) {
+            if (command.getCommandSpec().findOption(CONFIG) != null
+                    || command.getCommand() instanceof InitCommand) {
                 command.getCommandSpec().preprocessor(this);
             }
         }
@@ -88,7 +89,7 @@ final class Configuration implements IParameterPreprocessor {
         }
         Map<String, String> values = new LinkedHashMap<>();
         try {
-            String file = fileOf(given);
+            String file = command.findOption(CONFIG) == null ? null : fileOf(given);
             if (file != null) {
                 values.putAll(read(Path.of(file), command));
             }

@@ -1,6 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.pgwire.ClientTls;
+import io.quorate.server.cli.discovery.Addresses;
 import io.quorate.server.console.ConsoleApi;
 import io.quorate.server.console.RequestGuard;
 import io.quorate.server.console.Site;

@@ -4,6 +4,10 @@ import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Turns;
 import io.quorate.server.cli.backup.ScheduleOptions;
+import io.quorate.server.cli.discovery.AddressBook;
+import io.quorate.server.cli.discovery.Addresses;
+import io.quorate.server.cli.discovery.Guest;
+import io.quorate.server.cli.discovery.NodeIdentity;
 import io.quorate.server.internal.fault.FaultCommands;
 import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.net.TcpNetwork;
@@ -35,7 +39,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "node",
         description =
-                "Runs one node: of a new cluster with --peers, or of a running one with --join.",
+                "Runs one node. With --join it finds its cluster; with --peers it may also bootstrap one.",
         mixinStandardHelpOptions = true)
 final class NodeCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
@@ -55,7 +59,7 @@ final class NodeCommand implements Callable<Integer> {
             names = "--id",
             paramLabel = "N",
             description =
-                    "its number: with --peers, or with --join to rebuild a node that lost its data")
+                    "its number: with --peers, or with --join to rebuild a node at a new address")
     private @Nullable Integer id;
 
     @Option(
@@ -82,7 +86,8 @@ final class NodeCommand implements Callable<Integer> {
             names = "--join",
             paramLabel = "HOST:PORT",
             split = ",",
-            description = "the --listen address of any running node")
+            description =
+                    "the addresses of any nodes; for `quorate init`, of all first nodes, this one too")
     private List<String> join = new ArrayList<>();
 
     @Option(
@@ -170,9 +175,9 @@ final class NodeCommand implements Callable<Integer> {
                         0, 1, ownPorts, List.of(ownName), security.clientTls(), running::get);
         // A node with an injected fault must not join intact ones, even with an empty directory.
         long networkId = fault == null ? clusterId : ~clusterId;
+        Guest guest = new Guest(networkId, security.peerTls());
         NodeIdentity.Found found =
-                new NodeIdentity(data.toAbsolutePath(), networkId, flags, security.peerTls())
-                        .find();
+                new NodeIdentity(data.toAbsolutePath(), flags, guest, new Running()).find();
         upgrade.store(data.toAbsolutePath());
         NodeId self = found.self().id();
         Turns turns = Turns.withScheduler();
@@ -184,9 +189,9 @@ final class NodeCommand implements Callable<Integer> {
                         Map.of(),
                         security.peerTls(),
                         turns.scheduler());
-        found.directory().subscribe(map -> network.setPeers(Addresses.ofOthers(self, map, named)));
         MachineEnv env = MachineEnv.of(self, data.toAbsolutePath(), network, turns, new Running());
         network.attach(env);
+        AddressBook addresses = new AddressBook(env, network, found.directory(), flags, guest);
         CountDownLatch waiting = Running.announceWait(self, found.directory().members());
         QuorateNode node =
                 new QuorateNode(
@@ -202,6 +207,7 @@ final class NodeCommand implements Callable<Integer> {
             boolean isDone = waiting.getCount() == 0 && found.directory().map().isRemoved(self);
             Running.exit(why, isDone ? 0 : 1);
         });
+        addresses.whenReplaced(why -> Running.exit(why, 1));
         security.setPassword(node);
         monitoring.configure(node);
         storage.configure(node);
@@ -224,6 +230,7 @@ final class NodeCommand implements Callable<Integer> {
                         http.close();
                     }
                     node.close();
+                    addresses.close();
                     network.close();
                 });
     }
@@ -264,13 +271,12 @@ final class NodeCommand implements Callable<Integer> {
             }
             own = Addresses.parse(listen);
         }
-        List<InetSocketAddress> seeds =
-                new ArrayList<>(join.stream().map(Addresses::parse).toList());
-        if (seeds.removeIf(own::equals) && seeds.isEmpty()) {
+        List<InetSocketAddress> seeds = join.stream().map(Addresses::parse).toList();
+        if (!seeds.isEmpty() && seeds.stream().allMatch(own::equals)) {
             throw new IllegalStateException(
                     "--join names this node itself; give the address of a running node");
         }
-        return new NodeIdentity.Flags(self, Addresses.text(own), zone, named, seeds);
+        return new NodeIdentity.Flags(self, bound, Addresses.text(own), zone, named, seeds);
     }
 
     private NodeFaults faults() {

@@ -24,6 +24,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             StartCommand.class,
             NodeCommand.class,
+            InitCommand.class,
             CertCommand.class,
             StatusCommand.class,
             DrainCommand.class,

@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.internal.recovery.StoreIdentity;
 import io.quorate.region.internal.recovery.KeyChange.Fate;
+import io.quorate.server.cli.discovery.Addresses;
 import io.quorate.server.net.LocalHub;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.QuorateNode;

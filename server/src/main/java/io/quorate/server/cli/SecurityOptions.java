@@ -1,6 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.pgwire.ClientTls;
+import io.quorate.server.cli.discovery.Addresses;
 import io.quorate.server.net.PeerTls;
 import io.quorate.server.node.QuorateNode;
 import io.quorate.server.security.NodeCertificates;

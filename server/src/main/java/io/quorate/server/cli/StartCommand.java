@@ -2,6 +2,7 @@ package io.quorate.server.cli;
 
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.server.cli.backup.ScheduleOptions;
+import io.quorate.server.cli.discovery.Addresses;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.QuorateNode;

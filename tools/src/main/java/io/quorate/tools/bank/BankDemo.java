@@ -67,6 +67,11 @@ public final class BankDemo {
         }
     }
 
+    /// Ends the run early, from any thread. The books are checked as usual.
+    public void finish() {
+        clock.end();
+    }
+
     private boolean runOn(Path data) {
         try {
             Verdict verdict =

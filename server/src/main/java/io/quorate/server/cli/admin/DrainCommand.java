@@ -1,10 +1,12 @@
 package io.quorate.server.cli.admin;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.server.status.ClusterStatus;
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.sql.internal.ProcessIds;
 import java.io.PrintWriter;
+import java.net.ConnectException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,8 @@ public final class DrainCommand implements Callable<Integer> {
 
     /// A new leader counts its group as under-replicated until each follower has answered it.
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     @Spec private @Nullable CommandSpec spec;
 
@@ -71,6 +76,12 @@ public final class DrainCommand implements Callable<Integer> {
             description = "also while other nodes, links or replicas are missing")
     private boolean force;
 
+    @Option(
+            names = "--wait",
+            description =
+                    "keep trying until the node can be stopped safely; it serves clients meanwhile")
+    private boolean waits;
+
     @Option(names = "--cancel", description = "let a draining or drained node serve again")
     private boolean cancel;
 
@@ -99,16 +110,59 @@ public final class DrainCommand implements Callable<Integer> {
         if (delaySeconds < 0 || connectionSeconds < 0 || transactionSeconds < 0) {
             throw new IllegalStateException("--delay and the timeouts are 0 or more seconds");
         }
+        if (waits && (force || cancel)) {
+            throw new IllegalStateException("--wait goes with neither --force nor --cancel");
+        }
+        if (waits) {
+            repeatUntilDrained();
+        } else {
+            attempt();
+        }
+        return 0;
+    }
+
+    /// A service manager stops the node when this command ends, with whatever status. So every failure is retried, even a refused
+    /// login, unless there is no node to drain.
+    private void repeatUntilDrained() throws SQLException {
+        while (true) {
+            try {
+                attempt();
+                return;
+            } catch (IllegalStateException unsafe) {
+                show("waiting: " + unsafe.getMessage());
+            } catch (SQLException failure) {
+                if (isNodeAbsent(failure)) {
+                    throw failure;
+                }
+                show("waiting: " + failure.getMessage());
+            }
+            // Random, so that two drains that have blocked each other do not meet again.
+            long spreadNanos = RETRY_NANOS + TimeUnit.SECONDS.toNanos(delaySeconds);
+            LockSupport.parkNanos(RETRY_NANOS + ThreadLocalRandom.current().nextLong(spreadNanos));
+        }
+    }
+
+    private static boolean isNodeAbsent(SQLException failure) {
+        return failure.getCause() instanceof ConnectException
+                || ErrorCode.UNDEFINED_OBJECT.sqlState().equals(failure.getSQLState());
+    }
+
+    private void attempt() throws SQLException {
         try (Connection connection = cluster.connect();
                 Statement statement = connection.createStatement()) {
             node = named.isPresent() ? named.getAsInt() : gatewayOf(connection);
             if (cancel) {
                 statement.execute("ALTER NODE " + node + " RESUME");
                 show("node " + node + " serves clients");
-                return 0;
+                return;
             }
             String risk = force ? null : ClusterStatus.read(connection).riskOfStopping(node);
             if (risk != null) {
+                if (waits) {
+                    // Undoes an earlier attempt: two drained nodes would wait for each other for
+                    // ever.
+                    statement.execute("ALTER NODE " + node + " RESUME");
+                }
                 throw new IllegalStateException(
                         "stopping node %d is not safe now: %s. Check `quorate status`, or give --force"
                                 .formatted(node, risk));
@@ -130,7 +184,6 @@ public final class DrainCommand implements Callable<Integer> {
             }
         }
         show("node " + node + " is drained and can be stopped");
-        return 0;
     }
 
     /// Checks the other nodes again, since one of them or a link may have failed during the drain.

@@ -67,6 +67,8 @@ final class ComposeFileIT {
                 builder.environment().merge("QUORATE_JAVA_OPTS", " -XX:MaxRAM=2g", String::concat);
                 processes.add(new Subprocess(builder));
             }
+            assertThat(init(installation, ports)).contains("the cluster is bootstrapped");
+            assertThat(init(installation, ports)).as("it runs only once").isEmpty();
             processes.forEach(process -> process.awaitOutput("serves PostgreSQL clients"));
             Sql.execute(urls.getFirst(), "CREATE TABLE t (id BIGINT PRIMARY KEY)");
             Sql.execute(urls.getFirst(), "INSERT INTO t VALUES (42)");
@@ -98,7 +100,7 @@ final class ComposeFileIT {
         assertThat(list("volume-owner", "entrypoint"))
                 .endsWith(dockerfile("USER (.*)"), "/volumes");
         assertThat(list("volume-owner", "volumes"))
-                .contains("ca:/volumes/ca", "certs:/volumes/certs");
+                .contains("init:/volumes/init", "ca:/volumes/ca", "certs:/volumes/certs");
         assertThat(service("certificates").get("depends_on")).isEqualTo(after("volume-owner"));
         for (String node : NODES) {
             assertThat(list(node, "volumes"))
@@ -109,6 +111,15 @@ final class ComposeFileIT {
             assertThat(list(node, "command"))
                     .containsSequence("--pg-port", dockerfile("ENV .*PGPORT=(\\d+)"));
         }
+    }
+
+    /// Runs the script of the service `init` until it becomes idle.
+    private static String init(Installation installation, List<Integer> ports) throws IOException {
+        ProcessBuilder builder = installation.quorate(Map.of());
+        Path bash = Path.of(builder.command().removeLast()).resolveSibling("bash");
+        String script = list("init", "entrypoint").getLast().replace("exec sleep infinity", "");
+        builder.command().addAll(List.of(bash.toString(), "-ec", localize(script, ".", ports, 0)));
+        return Subprocess.run(0, builder);
     }
 
     private static Map<String, Map<String, String>> after(String service) {

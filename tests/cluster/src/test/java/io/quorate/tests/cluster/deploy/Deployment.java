@@ -9,10 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.yaml.snakeyaml.Yaml;
 
-/// How a file in `examples` starts and drains a node, as bash scripts.
-record Deployment(Map<String, String> environment, String start, String drain) {
+/// How a file in `examples` starts and drains a node, and bootstraps the cluster, as bash scripts.
+record Deployment(Map<String, String> environment, String start, String drain, String init) {
     static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
     static final Path UNIT = CHECKOUT.resolve("examples/systemd/quorate.service");
     static final Path MANIFESTS = CHECKOUT.resolve("examples/kubernetes/quorate.yaml");
@@ -28,11 +29,13 @@ record Deployment(Map<String, String> environment, String start, String drain) {
                 .map(line -> line.split("=", 2))
                 .forEach(parts -> environment.put(parts[0], parts[1]));
         environment.replace("QUORATE_ID", String.valueOf(node));
+        environment.compute("QUORATE_ADVERTISE", (_, first) -> first.replace("db1", "db" + node));
         environment.replace("QUORATE_PASSWORD", PASSWORD);
         return new Deployment(
                 environment,
                 "exec " + unit("ExecStart=").getFirst(),
-                unit("ExecStop=-").getFirst());
+                unit("ExecStop=-").getFirst(),
+                initIn(UNIT.resolveSibling("quorate.env")));
     }
 
     /// With the values that Kubernetes supplies to this pod.
@@ -56,7 +59,8 @@ record Deployment(Map<String, String> environment, String start, String drain) {
         return new Deployment(
                 environment,
                 container.requiredAt("/command/2").asText(),
-                container.requiredAt("/lifecycle/preStop/exec/command/2").asText());
+                container.requiredAt("/lifecycle/preStop/exec/command/2").asText(),
+                initIn(MANIFESTS));
     }
 
     static JsonNode container() throws IOException {
@@ -71,6 +75,16 @@ record Deployment(Map<String, String> environment, String start, String drain) {
                 .loadAll(Files.readString(MANIFESTS))
                 .forEach(each -> all.add(json.valueToTree(each)));
         return all;
+    }
+
+    /// The command that a comment in the file tells the operator to run once.
+    private static String initIn(Path file) throws IOException {
+        return Pattern.compile("\\S*quorate init.*")
+                .matcher(Files.readString(file))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
     }
 
     private static List<String> unit(String prefix) throws IOException {

@@ -44,6 +44,10 @@ final class DeploymentFilesTest {
                     });
             assertThat(commands(quorate, deployment.start(), variables)).containsOnly("node");
             assertThat(commands(quorate, deployment.drain(), List.of())).containsOnly("drain");
+            assertThat(deployment.drain()).contains("--wait").doesNotContain("--force");
+            assertThat(deployment.start() + variables)
+                    .as("only init bootstraps")
+                    .doesNotContain("--peers");
         }
     }
 
@@ -66,12 +70,9 @@ final class DeploymentFilesTest {
                 .containsEntry("QUORATE_PG_PORT", ports.get("sql"))
                 .containsEntry("QUORATE_HTTP_PORT", ports.get("http"))
                 .containsEntry("QUORATE_LISTEN", "0.0.0.0:" + ports.get("peers"));
-        assertThat(pod.start())
+        assertThat(pod.environment().get("QUORATE_JOIN"))
                 .contains(
-                        "1=quorate-1."
-                                + set.get("serviceName").asText()
-                                + ":"
-                                + ports.get("peers"));
+                        "quorate-1." + set.get("serviceName").asText() + ":" + ports.get("peers"));
         assertThat(Files.readString(Deployment.CHECKOUT.resolve("Dockerfile")))
                 .contains(
                         "ENV PATH=/opt/quorate/bin:",

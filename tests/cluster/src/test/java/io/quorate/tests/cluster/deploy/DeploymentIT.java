@@ -66,6 +66,7 @@ final class DeploymentIT {
         for (int node = 1; node <= 3; node++) {
             start(node, Deployment.systemd(node));
         }
+        init(Deployment.systemd(1));
         awaitHealth();
         restart(2, Deployment.systemd(2));
     }
@@ -75,6 +76,7 @@ final class DeploymentIT {
         for (int pod = 1; pod <= 3; pod++) {
             start(pod, Deployment.kubernetes(pod));
         }
+        init(Deployment.kubernetes(1));
         awaitHealth();
         restart(1, Deployment.kubernetes(1));
         start(4, Deployment.kubernetes(4));
@@ -84,6 +86,10 @@ final class DeploymentIT {
 
     private void start(int node, Deployment deployment) throws IOException {
         nodes.put(node, new Subprocess(bash(node, deployment.environment(), deployment.start())));
+    }
+
+    private void init(Deployment deployment) throws IOException {
+        Subprocess.run(0, bash(1, deployment.environment(), deployment.init()));
     }
 
     private void restart(int node, Deployment deployment) throws IOException, SQLException {

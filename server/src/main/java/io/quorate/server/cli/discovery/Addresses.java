@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.cli.discovery;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
@@ -7,21 +7,23 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /// Addresses as they are written on the command line.
-final class Addresses {
+public final class Addresses {
     private static final Pattern ADDRESS = Pattern.compile("(.+):(\\d{1,9})");
     private static final int PORT_MAX = 65_535;
 
     private Addresses() {}
 
     /// `host:port`, not resolved yet.
-    static InetSocketAddress parse(String text) {
+    public static InetSocketAddress parse(String text) {
         Matcher parts = ADDRESS.matcher(text);
         if (!parts.matches()) {
             throw new IllegalStateException("an address is host:port, not \"" + text + "\"");
@@ -30,25 +32,31 @@ final class Addresses {
                 parts.group(1), port("the port of " + text, Integer.parseInt(parts.group(2))));
     }
 
-    static String text(InetSocketAddress address) {
+    public static String text(InetSocketAddress address) {
         return address.getHostString() + ":" + address.getPort();
     }
 
-    /// Where a node reaches the other members. An address in `--peers` goes before the one in the map.
-    static Map<NodeId, InetSocketAddress> ofOthers(
+    /// Where a node may reach each other member: first at its address in `--peers`, then at the registered one.
+    static Map<NodeId, List<InetSocketAddress>> ofOthers(
             NodeId self, ClusterMap map, Map<NodeId, InetSocketAddress> peers) {
-        Map<NodeId, InetSocketAddress> others = new TreeMap<>(peers);
+        Map<NodeId, List<InetSocketAddress>> others = new TreeMap<>();
+        peers.forEach((id, address) -> others.put(id, List.of(address)));
         map.nodes()
                 .forEach((id, node) -> {
                     if (node.isMember() && !node.address().isEmpty()) {
-                        others.putIfAbsent(id, parse(node.address()));
+                        others.merge(id, List.of(parse(node.address())), Addresses::union);
                     }
                 });
         others.keySet().removeIf(id -> id.equals(self) || map.isRemoved(id));
         return others;
     }
 
-    static int port(String what, int port) {
+    static List<InetSocketAddress> union(
+            List<InetSocketAddress> first, List<InetSocketAddress> second) {
+        return Stream.concat(first.stream(), second.stream()).distinct().toList();
+    }
+
+    public static int port(String what, int port) {
         if (port < 0 || port > PORT_MAX) {
             throw new IllegalStateException(what + " is 0 to " + PORT_MAX + ", not " + port);
         }
@@ -57,7 +65,7 @@ final class Addresses {
 
     /// Resolves an address and checks that it can be bound, so that the error comes before the node creates data or
     /// waits for its peers.
-    static InetSocketAddress bindable(String option, String host, int port) {
+    public static InetSocketAddress bindable(String option, String host, int port) {
         try (ServerSocket socket = new ServerSocket()) {
             InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(host), port);
             socket.setReuseAddress(true);
@@ -72,7 +80,7 @@ final class Addresses {
     }
 
     /// `1=host:port,2=host:port,…`: every node of the cluster.
-    static Map<NodeId, InetSocketAddress> parsePeers(String text) {
+    public static Map<NodeId, InetSocketAddress> parsePeers(String text) {
         Map<NodeId, InetSocketAddress> peers = new TreeMap<>();
         for (String part : text.split(",")) {
             int equals = part.indexOf('=');
@@ -100,7 +108,7 @@ final class Addresses {
     }
 
     /// A number for a cluster's name, by which its nodes tell strangers.
-    static long clusterId(String name) {
+    public static long clusterId(String name) {
         CRC32C crc = new CRC32C();
         crc.update(name.getBytes(StandardCharsets.UTF_8));
         return crc.getValue() + 1;
