@@ -36,7 +36,8 @@ public record JdbcConnector(Env env) implements Publisher.Connector {
             " -c IntervalStyle=postgres -c extra_float_digits=3 -c lc_monetary=C -c standard_conforming_strings=on -c search_path=pg_catalog";
 
     @Override
-    public Publisher connect(ConnectionString target, String application, boolean replicates) {
+    public Publisher connect(ConnectionString given, String application, boolean replicates) {
+        ConnectionString target = ConnectionFiles.resolve(given, System.getenv());
         Properties properties = propertiesOf(target, application, replicates);
         String url = DriverOptions.url(target);
         Promise<JdbcPublisher> opened = new Promise<>();
@@ -92,7 +93,7 @@ public record JdbcConnector(Env env) implements Publisher.Connector {
     private static Properties propertiesOf(
             ConnectionString target, String application, boolean replicates) {
         Map<String, String> options = target.options();
-        Properties properties = DriverOptions.properties(target);
+        Properties properties = CertificateCheck.driverProperties(target);
         properties.putIfAbsent("ApplicationName", application);
         // This one bounds the login, and is lifted afterwards.
         properties.setProperty("socketTimeout", options.getOrDefault("connect_timeout", "10"));

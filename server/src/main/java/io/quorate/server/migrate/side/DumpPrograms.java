@@ -46,9 +46,17 @@ public record DumpPrograms(@Nullable Path directory) {
         environment.keySet().removeIf(name -> name.startsWith("PG"));
         environment.put("PGPASSWORD", options.getOrDefault("password", ""));
         Path errors = Files.createTempFile("quorate-migrate", ".log");
+        Path service = Files.createTempFile("quorate-migrate", ".conf");
         // With a pipe, a frozen command would stall the program while that holds its locks.
         Path output = Files.createTempFile("quorate-migrate", ".sql");
         try (InputStream script = Files.newInputStream(output)) {
+            if (options.containsKey("sslpassword")) {
+                // libpq has no variable for it, and other users can read a command line.
+                Files.writeString(
+                        service, "[key]\nsslpassword=" + options.get("sslpassword") + "\n");
+                environment.put("PGSERVICEFILE", service.toString());
+                environment.put("PGSERVICE", "key");
+            }
             Process process =
                     builder.redirectError(errors.toFile()).redirectOutput(output.toFile()).start();
             // It may have passwords, so it must not outlast a kill.
@@ -64,6 +72,7 @@ public record DumpPrograms(@Nullable Path directory) {
                             .formatted(failure.getMessage(), program),
                     failure);
         } finally {
+            Files.delete(service);
             Files.delete(errors);
             Files.deleteIfExists(output);
         }

@@ -1,5 +1,7 @@
 package io.quorate.server.migrate.side;
 
+import io.quorate.server.subscription.CertificateCheck;
+import io.quorate.server.subscription.ConnectionFiles;
 import io.quorate.sql.internal.replication.ConnectionString;
 import io.quorate.sql.internal.replication.DriverOptions;
 import java.io.IOException;
@@ -29,12 +31,8 @@ public record Source(ConnectionString address, DumpPrograms programs) {
     /// @param options by libpq's keywords
     /// @param programs see [DumpPrograms]
     public static Source of(Map<String, String> options, @Nullable Path programs) {
-        if (options.containsKey("sslpassword")) {
-            throw new IllegalArgumentException(
-                    "--source cannot take sslpassword, because the command line of pg_dump would show it");
-        }
         return new Source(
-                ConnectionString.parse(new ConnectionString(options).withPasswords()),
+                ConnectionFiles.resolve(ConnectionString.of(options), System.getenv()),
                 new DumpPrograms(programs));
     }
 
@@ -44,7 +42,9 @@ public record Source(ConnectionString address, DumpPrograms programs) {
 
     public SqlClient connect() throws SQLException {
         return SqlClient.open(
-                DriverOptions.url(address), DriverOptions.properties(address), LOCK_WAIT_MILLIS);
+                DriverOptions.url(address),
+                CertificateCheck.driverProperties(address),
+                LOCK_WAIT_MILLIS);
     }
 
     public Dump schema() throws IOException, InterruptedException {

@@ -57,14 +57,24 @@ public record ConnectionString(Map<String, String> options) {
                     Map.entry("tcp_user_timeout", "\\d{1,9}"),
                     Map.entry("load_balance_hosts", "disable|random"),
                     Map.entry("sslnegotiation", "postgres|direct"),
+                    Map.entry("passfile", ANY),
+                    Map.entry("service", ANY),
+                    Map.entry(
+                            "require_auth",
+                            "(?:!?(?:password|md5|gss|sspi|scram-sha-256|none)(?:,|$))++"),
+                    Map.entry("sslcrl", ANY),
+                    Map.entry("sslcrldir", ANY),
                     Map.entry("sslsni", "1"),
-                    Map.entry("sslcompression", "0"),
                     Map.entry("sslcertmode", "allow"),
                     Map.entry("ssl_min_protocol_version", "TLSv1(\\.[12])?"),
                     Map.entry("ssl_max_protocol_version", "TLSv1\\.3"),
                     Map.entry("gssencmode", "disable|prefer"),
-                    Map.entry("gssdelegation", "0"),
-                    Map.entry("krbsrvname", "postgres"),
+                    // libpq ignores these without GSSAPI, Unix sockets and TLS compression.
+                    Map.entry("gssdelegation", "[01]"),
+                    Map.entry("gsslib", ANY),
+                    Map.entry("krbsrvname", ANY),
+                    Map.entry("requirepeer", ANY),
+                    Map.entry("sslcompression", "[01]"),
                     // PostgreSQL's subscriber overrides these too.
                     Map.entry("client_encoding", ANY),
                     Map.entry("fallback_application_name", ANY),
@@ -73,14 +83,16 @@ public record ConnectionString(Map<String, String> options) {
     /// The other options of libpq. An error may name them, since they are no part of a password.
     private static final Set<String> UNSUPPORTED =
             Set.of(
-                    "passfile",
-                    "service",
-                    "sslcrl",
-                    "sslcrldir",
-                    "requirepeer",
                     "requiressl",
-                    "require_auth",
-                    "gsslib");
+                    "sslkeylogfile",
+                    "min_protocol_version",
+                    "max_protocol_version",
+                    "scram_client_key",
+                    "scram_server_key",
+                    "oauth_issuer",
+                    "oauth_client_id",
+                    "oauth_client_secret",
+                    "oauth_scope");
 
     private static final Pattern PAIR =
             Pattern.compile(
@@ -102,13 +114,12 @@ public record ConnectionString(Map<String, String> options) {
         Map<String, String> options = optionsIn(text);
         options.forEach(ConnectionString::check);
         options.values().removeIf(String::isEmpty);
-        if (options.containsKey("hostaddr")
-                && options.containsKey("host")
-                && "verify-full".equals(options.get("sslmode"))) {
-            throw invalid(
-                    "\"hostaddr\" is not supported together with \"host\" and sslmode=verify-full");
-        }
         return new ConnectionString(options);
+    }
+
+    /// Checks the options as [#parse] does.
+    public static ConnectionString of(Map<String, String> options) {
+        return parse(new ConnectionString(options).withPasswords());
     }
 
     /// Whether release 0.4.0 would refuse it.
@@ -146,6 +157,18 @@ public record ConnectionString(Map<String, String> options) {
             addresses.add((host.contains(":") ? "[" + host + "]" : host) + ":" + port);
         }
         return addresses;
+    }
+
+    /// The name of each of the [#addresses], for certificates and password files.
+    public List<String> hostNames() {
+        List<String> names =
+                List.of(
+                        options.getOrDefault("host", options.getOrDefault("hostaddr", ""))
+                                .split(",", -1));
+        if (names.size() != addresses().size()) {
+            throw invalid("the numbers of host names and addresses differ");
+        }
+        return names;
     }
 
     /// The connection string without its passwords.

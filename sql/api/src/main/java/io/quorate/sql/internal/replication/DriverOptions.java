@@ -17,6 +17,7 @@ public final class DriverOptions {
                     Map.entry("application_name", "ApplicationName"),
                     Map.entry("connect_timeout", "connectTimeout"),
                     Map.entry("channel_binding", "channelBinding"),
+                    Map.entry("require_auth", "requireAuth"),
                     Map.entry("sslnegotiation", "sslNegotiation"),
                     Map.entry("sslmode", "sslmode"),
                     Map.entry("sslrootcert", "sslrootcert"),

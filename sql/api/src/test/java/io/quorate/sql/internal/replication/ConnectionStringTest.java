@@ -32,10 +32,10 @@ class ConnectionStringTest {
         assertThat(DriverOptions.properties(parsed)).containsEntry("tcpKeepAlive", "false");
         assertThat(ConnectionString.hasNewerOptions(text)).isTrue();
         assertThat(ConnectionString.hasNewerOptions("host=db sslmode=require")).isFalse();
-        assertThatThrownBy(() -> ConnectionString.parse(text + " sslcrl=f"))
-                .hasMessageContaining("\"sslcrl\"");
-        assertThatThrownBy(() -> ConnectionString.parse(text + " sslmode=verify-full"))
-                .hasMessageContaining("\"hostaddr\"");
+        assertThatThrownBy(() -> ConnectionString.parse(text + " sslkeylogfile=f"))
+                .hasMessageContaining("\"sslkeylogfile\"");
+        assertThatThrownBy(() -> ConnectionString.parse(text + " gssencmode=require"))
+                .hasMessageContaining("\"gssencmode\"");
     }
 
     @Test

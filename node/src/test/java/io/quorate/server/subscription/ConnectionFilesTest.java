@@ -1,0 +1,77 @@
+package io.quorate.server.subscription;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.sql.internal.replication.ConnectionString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The options `service` and `passfile`.
+final class ConnectionFilesTest {
+    @TempDir private Path directory;
+
+    @Test
+    void aServiceSuppliesTheOptionsThatAreNotGiven() throws IOException {
+        Files.writeString(
+                directory.resolve("services"),
+                """
+                [shop]
+                # A comment.
+                host=a
+                user=ann
+                password=two words
+
+                [broken]
+                secret
+                [unknown]
+                secret=1
+                """);
+        assertThat(resolve("service=shop user=bob"))
+                .isEqualTo(Map.of("host", "a", "user", "bob", "password", "two words"));
+        assertRefused("service=other", "not defined");
+        assertRefused("service=broken", "line 8");
+        assertRefused("service=unknown", "not supported");
+    }
+
+    @Test
+    void theFirstMatchingLineGivesThePassword() throws IOException {
+        Path file = Files.createTempFile(directory, "passwords", "");
+        Files.writeString(
+                file,
+                """
+                a:1:*:*:secret
+                a:5432:shop:ann:x\\:y\\\\
+                \\:\\:1:*:*:ann:six
+                a:*:*:*:later
+                """);
+        String rest = " dbname=shop user=ann passfile=" + file;
+        assertThat(resolve("host=a hostaddr=::1" + rest)).containsEntry("password", "x:y\\");
+        assertThat(resolve("hostaddr=::1" + rest)).containsEntry("password", "six");
+        assertThat(resolve("host=a password=given" + rest)).containsEntry("password", "given");
+        assertThat(resolve("host=b" + rest)).doesNotContainKeys("password", "passfile");
+        assertRefused("host=a,b port=1" + rest, "the same password");
+        assertRefused("host=a" + rest + ".missing", "could not read");
+        assertRefused("host=a passfile=" + directory, "not a regular file");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+        assertRefused("host=a" + rest, "other users");
+    }
+
+    private void assertRefused(String text, String reason) {
+        assertThatThrownBy(() -> resolve(text))
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("secret");
+    }
+
+    private Map<String, String> resolve(String text) {
+        return ConnectionFiles.resolve(
+                        ConnectionString.parse(text),
+                        Map.of("PGSERVICEFILE", directory.resolve("services").toString()))
+                .options();
+    }
+}
