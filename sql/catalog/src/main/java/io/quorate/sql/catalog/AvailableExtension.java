@@ -97,6 +97,7 @@ public enum AvailableExtension {
                     "hstore_hash",
                     "hstore_hash_extended",
                     "hstore_send")),
+    LO("lo", "1.1", "Large Object maintenance", Set.of()),
     LTREE(
             "ltree",
             "1.2",
@@ -227,6 +228,11 @@ public enum AvailableExtension {
 
     public String comment() {
         return comment;
+    }
+
+    /// Whether the members of the extension are not built in, but ordinary objects that a SQL script creates.
+    public static boolean hasScript(String name) {
+        return name.equals(LO.sqlName);
     }
 
     /// Null unless the extension of the wanted type is installed.

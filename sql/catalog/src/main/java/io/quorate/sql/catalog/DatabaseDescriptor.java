@@ -41,7 +41,7 @@ public record DatabaseDescriptor(
     public static final String DEFAULT_TEMPLATE = "template1";
 
     /// The procedural language that every PostgreSQL database has, and that dumps therefore name.
-    public static final Extension PLPGSQL = new Extension(13_564, "plpgsql", 11);
+    public static final Extension PLPGSQL = new Extension(13_564, "plpgsql", 11, List.of());
 
     /// The databases that exist until the catalog says otherwise.
     public static final List<DatabaseDescriptor> INITIAL =
@@ -52,10 +52,21 @@ public record DatabaseDescriptor(
                     initial(6, "postgres", true, false));
 
     /// @param namespace the oid of the schema that holds its functions
-    public record Extension(long oid, String name, long namespace) implements CatalogObject {
+    /// @param members the oids of the objects that its [script][AvailableExtension#hasScript] has created
+    public record Extension(long oid, String name, long namespace, List<Long> members)
+            implements CatalogObject {
+        public Extension {
+            members = List.copyOf(members);
+        }
+
+        public Extension withMembers(List<Long> oids) {
+            return new Extension(oid, name, namespace, oids);
+        }
+
         @Override
         public Extension renumbered(IdMap ids) {
-            return new Extension(ids.id(oid), name, ids.id(namespace));
+            return new Extension(
+                    ids.id(oid), name, ids.id(namespace), members.stream().map(ids::id).toList());
         }
     }
 
@@ -66,6 +77,14 @@ public record DatabaseDescriptor(
                 searchConfigurations.stream()
                         .sorted(Comparator.comparingLong(TextSearchDescriptor::oid))
                         .toList();
+    }
+
+    /// The extension whose script has created an object; null for any other object.
+    public @Nullable Extension extensionWith(long member) {
+        return extensions.stream()
+                .filter(each -> each.members().contains(member))
+                .findAny()
+                .orElse(null);
     }
 
     private static DatabaseDescriptor initial(

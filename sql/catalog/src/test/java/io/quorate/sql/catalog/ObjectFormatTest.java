@@ -17,11 +17,11 @@ class ObjectFormatTest {
     /// A new component changes the samples. Record a new checksum then, after checking that the old bytes are still read.
     @ParameterizedTest
     @CsvSource({
-        "DATABASE, 6506099",
+        "DATABASE, 1037882721",
         "ROLE, 3452225386",
         "SCHEMA, 4082985100",
         "TYPE, 1215094862",
-        "TABLE, 2708665568",
+        "TABLE, 3378235316",
         "SEQUENCE, 3741695771",
         "VIEW, 799788100",
         "ROUTINE, 2374493605",

@@ -90,6 +90,7 @@ record RandomDescriptors(long id, Random random) {
                             : name.endsWith("Sql") || name.equals("keys")
                                     ? "expression " + id
                                     : name + random.nextInt(9);
+            case "Extension" -> extension((DatabaseDescriptor.Extension) ofRecord(type, depth + 1));
             case "SqlType" -> sqlType();
             case "ByteSlice", "IcuLocale", "TableStatistics", "ScramVerifier" -> null;
             default -> ofRecord(type, depth + 1);
@@ -100,6 +101,13 @@ record RandomDescriptors(long id, Random random) {
     private <T> T choose(Stream<T> choices) {
         List<T> all = choices.sorted(Comparator.comparing(Object::toString)).toList();
         return all.get(random.nextInt(all.size()));
+    }
+
+    /// Only an extension with a script has members.
+    private DatabaseDescriptor.Extension extension(DatabaseDescriptor.Extension drawn) {
+        return drawn.members().isEmpty()
+                ? drawn
+                : new DatabaseDescriptor.Extension(id, "lo", id, drawn.members());
     }
 
     private SqlType sqlType() {

@@ -324,7 +324,7 @@ public final class DdlStatements {
                 yield "ALTER EXTENSION";
             }
             case ObjectStatement.CreateExtension create -> {
-                Extensions.create(create, session);
+                Extensions.create(create, session, member -> authorized(member, session));
                 yield "CREATE EXTENSION";
             }
         };

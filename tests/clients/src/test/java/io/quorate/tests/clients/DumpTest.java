@@ -161,6 +161,37 @@ class DumpTest {
 
     /// PostgreSQL does not know the parameter, so only Quorate takes such a dump.
     @Test
+    void theExtensionLoIsDumpedWithoutItsMembers(@TempDir Path folder)
+            throws IOException, InterruptedException {
+        String file = folder.resolve("dump.sql").toString();
+        postgres.run("createdb", "dump_lo");
+        postgres.psql(
+                "dump_lo",
+                "-c",
+                """
+                CREATE EXTENSION lo; CREATE TABLE scan (content lo); INSERT INTO scan VALUES (lo_from_bytea(7, 'x'));
+                CREATE TRIGGER unlink BEFORE DELETE ON scan FOR EACH ROW EXECUTE FUNCTION lo_manage(content)
+                """);
+        postgres.run("pg_dump", "-f", file, "dump_lo");
+        quorate.run("createdb", "dump_lo");
+        quorate.psql("dump_lo", "-f", file);
+        quorate.run("createdb", "--template=dump_lo", "dump_lo_copy");
+        otherNode.run("pg_dump", "-f", file, "dump_lo_copy");
+        postgres.run("createdb", "dump_lo_copy");
+        postgres.psql("dump_lo_copy", "-f", file);
+        for (Server each : List.of(postgres, quorate)) {
+            assertThat(
+                            each.psql(
+                                    "dump_lo_copy",
+                                    "-tc",
+                                    "SELECT lo_get(content) FROM scan; DELETE FROM scan; SELECT count(*) FROM pg_largeobject_metadata"))
+                    .isEqualTo("\\x78\n0\n");
+            each.run("dropdb", "dump_lo");
+            each.run("dropdb", "dump_lo_copy");
+        }
+    }
+
+    @Test
     void hashBucketsAreRestored(@TempDir Path folder) throws IOException, InterruptedException {
         quorate.run("createdb", "dump_sharded");
         quorate.run("createdb", "dump_sharded_copy");

@@ -6,7 +6,9 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.copy.RecordCopy;
@@ -27,9 +29,16 @@ public final class DatabaseCodec {
     private static final Codec<List<TextSearchDescriptor>> CONFIGURATIONS =
             Codecs.list(TextSearchDescriptor.class);
 
+    private static final Codec<Extension> EXTENSION_HEAD =
+            Codecs.record(Extension.class).without("members", List.of());
+    private static final Codec<List<Long>> MEMBERS = Codecs.list(Long.class);
+    private static final Codec<Extension> EXTENSION =
+            Codecs.of(DatabaseCodec::writeExtension, DatabaseCodec::readExtension);
+
     /// The components that every release reads. The others follow only if they are in use.
     private static final Codec<DatabaseDescriptor> HEAD =
             Codecs.record(DatabaseDescriptor.class)
+                    .with("extensions", Codecs.list(EXTENSION))
                     .without("searchConfigurations", List.of())
                     .without("replication", Replication.NONE)
                     .without("locale", DatabaseLocale.C);
@@ -83,5 +92,20 @@ public final class DatabaseCodec {
                                         ? DatabaseLocale.C
                                         : CollationCodec.readDatabaseLocale(in))
                         .build();
+    }
+
+    /// Members follow only for an extension with a script, which needs cluster version 5.
+    private static void writeExtension(Extension extension, ByteWriter out) {
+        EXTENSION_HEAD.write(extension, out);
+        if (AvailableExtension.hasScript(extension.name())) {
+            MEMBERS.write(extension.members(), out);
+        }
+    }
+
+    private static Extension readExtension(ByteReader in) {
+        Extension head = EXTENSION_HEAD.read(in);
+        return AvailableExtension.hasScript(head.name())
+                ? head.withMembers(MEMBERS.read(in))
+                : head;
     }
 }

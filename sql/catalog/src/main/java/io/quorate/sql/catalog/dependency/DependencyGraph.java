@@ -3,6 +3,7 @@ package io.quorate.sql.catalog.dependency;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.Relation;
@@ -26,6 +27,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +46,7 @@ public final class DependencyGraph {
 
     private final Map<CommentTarget, List<Dependency>> incoming = new HashMap<>();
 
-    /// The extension of each member.
+    /// The extension of each built-in member.
     private final Map<CommentTarget, CatalogObject> members = new HashMap<>();
 
     public DependencyGraph(Schema schema) {
@@ -77,6 +79,12 @@ public final class DependencyGraph {
         if (holder != null && searched.add(holder.oid())) {
             resolve(holder);
             schema.referrersOf(holder).forEach(this::resolve);
+            if (holder instanceof Extension extension) {
+                extension.members().stream()
+                        .map(schema::object)
+                        .filter(Objects::nonNull)
+                        .forEach(this::resolve);
+            }
         }
         List<Dependency> edges = new ArrayList<>(incoming.getOrDefault(address.whole(), List.of()));
         edges.removeIf(edge -> !address.contains(edge.to()));
@@ -153,6 +161,10 @@ public final class DependencyGraph {
                                     : new Dependency(object, reference.from(), to, type));
                 }
             }
+        }
+        Extension extension = schema.database().extensionWith(object.oid());
+        if (extension != null) {
+            edges.add(new Dependency(object, object.address(), extension.address(), Type.MEMBER));
         }
         // An edge to a column or an array type replaces that to its relation or element type.
         for (Dependency edge : List.copyOf(edges)) {

@@ -16,16 +16,22 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE EXTENSION, and the lookups for DROP and COMMENT.
 public final class Extensions {
     private Extensions() {}
 
-    public static void create(ObjectStatement.CreateExtension statement, DdlSession session) {
+    /// @param runner runs a statement of the extension's script
+    public static void create(
+            ObjectStatement.CreateExtension statement,
+            DdlSession session,
+            Consumer<Statement> runner) {
         String name = statement.name().text();
         SchemaTransaction changes = session.changes();
         if (changes.known().database().extension(name) != null) {
@@ -63,7 +69,8 @@ public final class Extensions {
                                 name,
                                 namespaceOid(
                                         namespace == null ? session.creationSchema() : namespace,
-                                        changes.known()));
+                                        changes.known()),
+                                List.of());
         changes.requireKnownEverywhere(available);
         for (SqlType type : ExtensionTypes.ALL) {
             if (ExtensionTypes.extensionOf(type).equals(name)) {
@@ -73,7 +80,10 @@ public final class Extensions {
                         changes.known());
             }
         }
-        changes.put(extension);
+        changes.put(
+                AvailableExtension.hasScript(name)
+                        ? ExtensionScript.run(extension, session, runner)
+                        : extension);
         long owner = session.principal().oid();
         if (owner != RoleDescriptor.SUPERUSER) {
             changes.put(new RightsDescriptor(extension.oid(), owner, null));

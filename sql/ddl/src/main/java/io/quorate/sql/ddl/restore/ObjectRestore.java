@@ -179,12 +179,16 @@ public final class ObjectRestore {
         return own;
     }
 
-    /// The other selected objects. An extension that is installed stays where it is.
+    /// The other selected objects. An extension that is installed stays where it is, with its members.
     private List<CatalogObject> others() {
         List<CatalogObject> others = new ArrayList<>(set.others());
-        others.removeIf(each ->
-                each instanceof DatabaseDescriptor.Extension
-                        && live.database().extension(each.name()) != null);
+        others.removeIf(each -> {
+            CatalogObject extension =
+                    each instanceof DatabaseDescriptor.Extension
+                            ? each
+                            : past.database().extensionWith(each.oid());
+            return extension != null && live.database().extension(extension.name()) != null;
+        });
         others.replaceAll(each ->
                 each instanceof RoutineDescriptor routine
                         ? StandardBodies.upgraded(routine, past, session)

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.Relation;
@@ -128,6 +129,9 @@ final class Prerequisites {
         if (object instanceof TextSearchDescriptor configuration
                 && configuration.uses(Dictionary.Unaccenting.OID)) {
             requireExtension(AvailableExtension.UNACCENT.sqlName());
+        }
+        if (object instanceof Extension extension) {
+            extension.members().forEach(member -> open.add(new Need(member, 0, isRequired)));
         }
         if (object.catalogKind().storage() == CatalogKind.Storage.EMBEDDED) {
             // It refers to nothing else but its schema.
@@ -387,6 +391,10 @@ final class Prerequisites {
     }
 
     private void restore(CatalogObject object) {
+        Extension extension = past.database().extensionWith(object.oid());
+        if (extension != null) {
+            requireExtension(extension.name());
+        }
         settled.add(object.oid());
         missing.add(object);
         addNeedsOf(object, true);

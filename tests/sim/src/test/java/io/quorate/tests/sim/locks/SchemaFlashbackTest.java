@@ -75,6 +75,25 @@ class SchemaFlashbackTest {
     }
 
     @Test
+    void theMembersOfAnExtensionReturnOnlyWithIt() {
+        admin.run(
+                "CREATE SCHEMA s; CREATE EXTENSION lo SCHEMA s; CREATE TABLE s.t AS SELECT 7::s.lo AS c");
+        admin.run("DROP SCHEMA s CASCADE");
+        admin.run("FLASHBACK SCHEMA s TO BEFORE DROP");
+        assertThat(other.ask("DROP FUNCTION s.lo_manage")).isEqualTo("ERROR 2BP01");
+
+        admin.run("FLASHBACK SCHEMA s AS OF SYSTEM TIME '-1ms' RENAME TO copy");
+        assertThat(other.ask("SELECT pg_typeof(c)::text FROM copy.t")).isEqualTo("s.lo");
+
+        admin.run("DROP TABLE s.t, copy.t");
+        admin.run("DROP EXTENSION lo");
+        assertThat(other.ask("FLASHBACK TABLE s.t TO BEFORE DROP")).isEqualTo("ERROR 42704");
+        admin.run("CREATE EXTENSION lo SCHEMA s");
+        admin.run("FLASHBACK TABLE s.t TO BEFORE DROP");
+        assertThat(other.ask("SELECT s.lo_oid(c) FROM s.t")).isEqualTo("7");
+    }
+
+    @Test
     void theObjectsJoinThoseThatAreBackAlready() {
         admin.run(
                 "CREATE EXTENSION unaccent; CREATE EXTENSION hstore; CREATE TEXT SEARCH CONFIGURATION own (COPY = simple)");
