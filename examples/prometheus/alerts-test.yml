@@ -54,6 +54,7 @@ tests:
   - name: a broken link, a stall that ends its node, and a certificate that runs out
     interval: 1m
     input_series:
+      - {series: 'up{job="quorate"}', values: 1x30}
       - {series: 'quorate_raftstore_broken_links_count{instance="n1"}', values: 0 1 0 1x6}
       - {series: 'quorate_raftstore_disk_stalled{instance="n2"}', values: 0 0 0 1 stale}
       - {series: 'quorate_server_certificate_remaining_seconds{instance="n3"}', values: 300-60x9}
@@ -72,6 +73,7 @@ tests:
   - name: a slot with a short keep time falls behind, and is lost
     interval: 1m
     input_series:
+      - {series: 'up{job="quorate"}', values: 1x30}
       - {series: 'quorate_sql_replication_slot_lag_seconds{job="quorate"}', values: 0+60x19 0x3}
       - {series: 'quorate_sql_replication_slot_keep_time_used_percent{job="quorate"}', values: 0+5x19 0x3}
       - {series: 'quorate_sql_replication_slots_lost{job="quorate"}', values: 0x19 1x3}
@@ -88,6 +90,7 @@ tests:
   - name: a subscription stops at a conflict
     interval: 1m
     input_series:
+      - {series: 'up{job="quorate"}', values: 1x30}
       - {series: 'quorate_sql_subscription_lag_seconds{job="quorate"}', values: 0+60x15}
       - {series: 'quorate_sql_subscriptions_failing{job="quorate"}', values: 1x15}
     promql_expr_test:
@@ -100,6 +103,7 @@ tests:
   - name: a standby has no lag but misses a table
     interval: 1m
     input_series:
+      - {series: 'up{job="quorate"}', values: 1x30}
       - {series: 'quorate_sql_subscription_lag_seconds{job="quorate"}', values: 0x15}
       - {series: 'quorate_sql_subscriptions_incomplete{job="quorate"}', values: 1x15}
     promql_expr_test:
@@ -107,3 +111,17 @@ tests:
         eval_time: 14m
         exp_samples:
           - {labels: '{alertname="QuorateSubscriptionIncomplete"}', value: 1}
+
+  - name: a node that is not ready counts unless it drains
+    interval: 1m
+    input_series:
+      - {series: 'up{job="quorate"}', values: 1x10}
+      - {series: 'quorate_server_ready{job="quorate", instance="n1"}', values: 1x10}
+      - {series: 'quorate_server_ready{job="quorate", instance="n2"}', values: 0x10}
+      - {series: 'quorate_server_ready{job="quorate", instance="n3"}', values: 0x10}
+      - {series: 'quorate_server_draining{job="quorate", instance="n3"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="QuorateNodeNotReady", instance="n2"}', value: 1}

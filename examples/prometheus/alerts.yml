@@ -1,4 +1,4 @@
-# Alert rules for a cluster that Prometheus scrapes as the job "quorate". Adjust the thresholds to your load.
+# Alert rules for a cluster that Prometheus scrapes every 10 s as the job "quorate". Adjust the thresholds to your load.
 groups:
   - name: quorate-availability
     rules:
@@ -10,12 +10,41 @@ groups:
           summary: "{{ $labels.instance }} does not answer"
           description: "Restart it. After ten minutes its replicas are rebuilt on other nodes."
       - alert: QuorateMajorityDown
-        expr: avg by (job) (up{job="quorate"}) <= 0.5
+        expr: avg by (job) (up{job="quorate"}) <= 0.5 or min by (job) (quorate_raftstore_missing_members_count / quorate_raftstore_members_count) >= 0.5
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "Half of the nodes or more do not answer"
           description: "Restart them with their data."
+      # A deleted or unscheduled pod is no target, so it has no series "up".
+      - alert: QuorateMembersMissing
+        expr: min by (job) (quorate_raftstore_missing_members_count) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster misses {{ $value }} of its members"
+          description: "quorate status names them. Restart, reconnect or decommission them."
+      - alert: QuorateNoTargets
+        expr: absent(up{job="quorate"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus finds no node to scrape"
+          description: "Check that the nodes exist, and that service discovery lists them under this job."
+      - alert: QuorateNodeNotReady
+        expr: quorate_server_ready == 0 unless quorate_server_draining == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs but is not ready"
+          description: "Its /health/ready gives the reason."
+      - alert: QuorateNoNodeReady
+        expr: max by (job) (quorate_server_ready) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No node is ready for clients"
+          description: "/health/ready of each node gives the reason. This is expected while a whole cluster is restored."
       - alert: QuorateRegionsUnavailable
         expr: quorate_raftstore_unavailable_groups > 0
         for: 1m
@@ -84,6 +113,14 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} is off by {{ $value }} ms"
           description: "Check NTP."
+      # The nodes cannot notice an error that all their clocks share.
+      - alert: QuorateClockWrong
+        expr: abs(quorate_tso_wall_time_millis / 1000 - timestamp(quorate_tso_wall_time_millis)) > 30
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clocks of {{ $labels.instance }} and Prometheus differ by {{ $value | humanizeDuration }}"
+          description: "Check NTP on both."
       - alert: QuorateOracleOffset
         expr: max by (job) (abs(quorate_tso_oracle_offset_millis)) / 1000 > 60
         for: 5m
@@ -115,7 +152,7 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is slow"
           description: "Check the volume for throttling. Commits are slow if most disks are."
-      # The node soon exits, so one scrape is enough.
+      # The node may exit 15 s after it reports this, so one scrape is enough.
       - alert: QuorateDiskStalled
         expr: max_over_time(quorate_raftstore_disk_stalled[10m]) == 1
         labels: {severity: critical}

@@ -256,8 +256,8 @@ public final class QuorateCluster implements AutoCloseable {
         node(node).slowDisk(perSync);
     }
 
-    /// No sync of the node's Raft log returns. After 20 s the node ends itself, and is down as after [#kill].
-    /// [#slowDisk] or a restart ends the stall.
+    /// No sync of the node's Raft log returns. If a majority can take over, the node ends itself after 20 s, and is down as
+    /// after [#kill]. [#slowDisk] or a restart ends the stall.
     public synchronized void stallDisk(int node) {
         node(node).stallDisk();
     }

@@ -7,7 +7,10 @@ import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmMemoryMetrics;
 import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.quorate.common.metrics.MetricHelp;
 import io.quorate.server.net.http.Response;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// `/metrics`: those of a node and of its JVM, as Prometheus text or OpenMetrics.
 public final class MetricsPage {
+    private static final String READY = "quorate_server_ready";
+
     /// Made at the first scrape, since loading the JVM's management beans would delay the start. Guarded by this
     /// object's monitor.
     private @Nullable PrometheusRegistry process;
@@ -25,6 +30,7 @@ public final class MetricsPage {
     public Response render(@Nullable NodeMonitor node, String accept) {
         MetricSnapshots.Builder all = MetricSnapshots.builder();
         process().scrape().forEach(all::metricSnapshot);
+        all.metricSnapshot(readiness(node != null && node.whyNotReady() == null));
         if (node != null) {
             node.metrics().forEach(all::metricSnapshot);
         }
@@ -39,6 +45,15 @@ public final class MetricsPage {
             throw new UncheckedIOException(impossible);
         }
         return Response.of(200, writer.getContentType(), out.toByteArray());
+    }
+
+    /// This gauge is not in the node's registry, because it must exist while the node still waits for its cluster.
+    private static GaugeSnapshot readiness(boolean isReady) {
+        return GaugeSnapshot.builder()
+                .name(READY)
+                .help(MetricHelp.of(READY))
+                .dataPoint(GaugeDataPointSnapshot.builder().value(isReady ? 1 : 0).build())
+                .build();
     }
 
     private synchronized PrometheusRegistry process() {

@@ -381,7 +381,8 @@ public final class QuorateNode implements AutoCloseable {
         regions.checkReplicasEvery(interval);
     }
 
-    /// Sets for how long a write to the Raft log may hang before the node halts; zero for no limit. The default is 20 s.
+    /// Sets for how long a write to the Raft log may hang before the node halts, if a majority can take over; zero for no limit.
+    /// The default is 20 s.
     public void haltAfterDiskStall(Duration timeout) {
         raft.healthModel().haltAfterStall(timeout);
     }

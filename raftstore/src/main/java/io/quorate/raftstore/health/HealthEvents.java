@@ -72,7 +72,7 @@ final class HealthEvents {
                                     ? ""
                                     : "; the node ends if that lasts for "
                                             + stallTimeout.toSeconds()
-                                            + " s");
+                                            + " s and a majority can take over");
             case BROKEN_LINKS -> self + " has broken links" + cutPeers(view.get());
             case SLOW_DISK ->
                     "the disk of "

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Measures and judges this node once a second, and halts it when its disk has stalled. The cause of that halt is an
-/// [InterruptedIOException].
+/// Measures and judges this node once a second, and halts it when its disk has stalled while those of a majority work. Without
+/// such a majority no node could take over, so it waits for its disk. The cause of the halt is an [InterruptedIOException].
 ///
 /// It has a platform thread, so that a queue of virtual threads is no pause. That thread neither uses the disk nor logs:
 /// the log may be a file on the same disk.
@@ -150,6 +150,7 @@ public final class HealthMonitor implements HealthModel {
         meter.tick(plannedNanos, elapsedNanos, disk.get());
         Duration timeout = stallTimeout;
         if (timeout.isPositive()
+                && verdict.handicap() == Fault.STALLED_DISK
                 && Duration.ofNanos(meter.pendingNanos()).compareTo(timeout) >= 0) {
             stopped.complete(true);
             env.halt(

@@ -72,6 +72,8 @@ public final class Heartbeats {
                 .gauge(
                         "quorate_raftstore_longest_round_trip_micros",
                         () -> roundTrips().stream().reduce(0L, Math::max));
+        env.metrics().gauge("quorate_raftstore_members_count", this::members);
+        env.metrics().gauge("quorate_raftstore_missing_members_count", this::missingMembers);
     }
 
     /// Counts the missing answers and sends the next heartbeats, without waiting. Once in [PlacementConfig#lookMillis].
@@ -149,6 +151,11 @@ public final class Heartbeats {
     boolean isBusy() {
         Usage usage = stats.get().usage();
         return usage != null && usage.ofLeaders() >= Usage.RELIEVED;
+    }
+
+    private long missingMembers() {
+        ClusterHealth health = view();
+        return health.members().keySet().stream().filter(node -> !health.isUp(node)).count();
     }
 
     private Report testLinks() {

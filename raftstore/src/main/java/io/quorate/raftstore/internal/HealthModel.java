@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Connects the layers above a store to its heartbeats and measurements. [ClusterHealth] has the figures.
 public interface HealthModel {
-    /// Sets for how long the log's disk may hang before the node halts; zero for no limit.
+    /// Sets for how long the log's disk may hang before the node halts, if a majority can take over; zero for no limit.
     void haltAfterStall(Duration timeout);
 
     /// Sets the listener for members that have stopped answering or whose disk has stalled. It is called with each round of

@@ -18,6 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What simulated stores without groups learn of each other. A node is dead after ten seconds.
 class HealthModelTest {
@@ -118,7 +120,7 @@ class HealthModelTest {
 
     @Test
     void withoutATimeoutAStalledNodeWaitsForItsDisk() {
-        start(1);
+        start(3);
         stores.get(1).healthModel().haltAfterStall(Duration.ZERO);
         world.machine(id(1)).stallDisk();
         run(60);
@@ -127,6 +129,29 @@ class HealthModelTest {
         run(12);
         assertThat(stores.get(1).clusterHealth().member(id(1)).faults()).isEmpty();
         assertThat(world.halts()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 1", "3, 2", "3, 3"})
+    void stalledNodesWaitUnlessAMajorityCanTakeOver(int count, int stalled) {
+        start(count);
+        IntStream.rangeClosed(1, stalled).forEach(node -> world.machine(id(node)).stallDisk());
+        run(60);
+        assertThat(stores.get(1).clusterHealth().nodesWith(Fault.STALLED_DISK)).hasSize(stalled);
+        IntStream.rangeClosed(1, stalled).forEach(node -> world.machine(id(node)).resumeDisk());
+        run(12);
+        assertThat(stores.get(1).clusterHealth().nodesWith(Fault.STALLED_DISK)).isEmpty();
+        assertThat(world.halts()).isEmpty();
+    }
+
+    @Test
+    void membersThatDoNotAnswerAreCounted() {
+        start(3);
+        world.machine(id(3)).kill();
+        run(8);
+        assertThat(world.machine(id(1)).env().metrics().snapshot())
+                .containsEntry("quorate_raftstore_members_count", 3L)
+                .containsEntry("quorate_raftstore_missing_members_count", 1L);
     }
 
     private void start(int count) {

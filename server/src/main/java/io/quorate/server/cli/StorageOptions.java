@@ -62,7 +62,7 @@ final class StorageOptions {
             names = "--disk-stall-timeout",
             paramLabel = "TIME",
             description =
-                    "a node ends when a write to its disk hangs for so long; off for never (default: 20s)")
+                    "a node ends when a write to its disk hangs for so long and a majority can take over; off for never (default: 20s)")
     private String stallTimeout = "20s";
 
     /// The defaults of a node with a process of its own, for the share of the machine that the launcher has found.

@@ -23,6 +23,7 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
     private static final String UPGRADE_HELD = "upgrade_held";
     private static final String PROBLEMS = "problems";
     private static final String BYTES = "_bytes";
+    private static final int NARROW_COLUMNS = 8;
     private static final Set<String> FAILED = Set.of("unreachable", "dead", "stalled");
 
     public static ClusterStatus read(Connection connection) throws SQLException {
@@ -112,11 +113,20 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
 
     /// A table, and a line of summary.
     public List<String> lines() {
+        return lines(nodes.getFirst().keySet());
+    }
+
+    /// As [#lines()], for a terminal. It keeps the first columns, so each has the same position in both tables.
+    public List<String> narrowLines() {
+        return lines(nodes.getFirst().keySet().stream().limit(NARROW_COLUMNS).toList());
+    }
+
+    private List<String> lines(Iterable<String> columns) {
         List<StringBuilder> table = new ArrayList<>();
         for (int row = 0; row <= nodes.size(); row++) {
             table.add(new StringBuilder());
         }
-        for (String column : nodes.getFirst().keySet()) {
+        for (String column : columns) {
             if (column.equals(CLUSTER_VERSION)
                     || column.equals(PROBLEMS)
                     || (column.equals(UPGRADE_HELD) && !isUpgradeHeld())) {

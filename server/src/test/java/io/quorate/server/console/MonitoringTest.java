@@ -9,6 +9,7 @@ import io.quorate.common.metrics.MetricHelp;
 import io.quorate.pgwire.ClientTls.Plaintext;
 import io.quorate.server.net.http.HttpListener;
 import io.quorate.server.released.Released;
+import io.quorate.server.status.ClusterStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -133,6 +134,20 @@ final class MonitoringTest {
                                     "SELECT value FROM quorate_internal.metrics WHERE name = 'quorate_sql_forwarded_total'"))
                     .containsExactly("0");
         }
+    }
+
+    @Test
+    void theStatusFitsATerminalAndKeepsThePositionsOfItsColumns() throws SQLException {
+        ClusterStatus status = ClusterStatus.read(second);
+        assertThat(status.narrowLines())
+                .zipSatisfy(
+                        status.lines(),
+                        (narrow, wide) -> {
+                            assertThat(narrow).hasSizeLessThanOrEqualTo(80);
+                            assertThat(wide).startsWith(narrow);
+                        });
+        assertThat(status.narrowLines().getFirst()).contains("liveness");
+        assertThat(status.lines().getFirst()).contains("round_trip_ms");
     }
 
     @Test
@@ -305,6 +320,7 @@ final class MonitoringTest {
         assertThat(cluster.get("/health/ready").body()).isEqualTo("ready\n");
         assertThat(cluster.get("/metrics").body())
                 .contains("# TYPE quorate_sql_statement_seconds histogram")
+                .contains("\nquorate_server_ready 1")
                 .containsPattern("quorate_sql_statement_seconds_bucket\\{le=\"\\+Inf\"} [1-9]")
                 .containsPattern("quorate_raftstore_fsync_seconds_count [1-9]")
                 .containsPattern("quorate_txn_commit_seconds_count [1-9]")

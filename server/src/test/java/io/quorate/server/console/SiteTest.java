@@ -46,7 +46,8 @@ final class SiteTest {
         assertThat(get("/health/live").status()).isEqualTo(200);
         assertThat(get("/health/ready").status()).isEqualTo(503);
         assertThat(get("/health/ready").body()).contains("waits for a majority");
-        assertThat(get("/metrics").body()).contains("jvm_memory_used_bytes");
+        assertThat(get("/metrics").body())
+                .contains("jvm_memory_used_bytes", "quorate_server_ready 0");
         assertThat(ServedCluster.send(port(), "OPTIONS /health/live", "").status()).isEqualTo(200);
         assertThat(ServedCluster.send(port(), "OPTIONS /health/ready", "").status()).isEqualTo(503);
     }

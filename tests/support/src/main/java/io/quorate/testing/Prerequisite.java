@@ -22,6 +22,7 @@ public enum Prerequisite {
     NODE,
     S3PROXY,
     SEAWEEDFS,
+    PROMETHEUS,
     PROMTOOL,
     SYSTEMD,
     TEXTS,

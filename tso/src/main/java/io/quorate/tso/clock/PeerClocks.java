@@ -69,6 +69,7 @@ public final class PeerClocks implements HealthModel.Clocks {
                 .gauge(
                         "quorate_tso_clock_offset_millis",
                         () -> env.clock().wallMillis() - now().wallMillis());
+        env.metrics().gauge("quorate_tso_wall_time_millis", () -> env.clock().wallMillis());
         poll();
     }
 

@@ -2,6 +2,7 @@ package io.quorate.server.cli.admin;
 
 import io.quorate.server.monitor.Health.Level;
 import io.quorate.server.status.ClusterStatus;
+import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -36,6 +37,11 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--json", description = "print a JSON object instead of a table")
     private boolean json;
 
+    @Option(
+            names = "--wide",
+            description = "print all columns on a terminal too, as into a pipe or file")
+    private boolean isWide;
+
     @Option(names = "--check", description = "exit with 3 or 4 unless the cluster is healthy")
     private boolean checks;
 
@@ -48,6 +54,8 @@ public final class StatusCommand implements Callable<Integer> {
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         if (json) {
             out.println(status.json());
+        } else if (!isWide && isOnTerminal()) {
+            status.narrowLines().forEach(out::println);
         } else {
             status.lines().forEach(out::println);
         }
@@ -66,5 +74,11 @@ public final class StatusCommand implements Callable<Integer> {
             case DEGRADED -> 3;
             case UNAVAILABLE -> 4;
         };
+    }
+
+    @SuppressWarnings("SystemConsoleNull") // Java 25 has no console when a stream is redirected.
+    private static boolean isOnTerminal() {
+        Console console = System.console();
+        return console != null && console.isTerminal();
     }
 }
