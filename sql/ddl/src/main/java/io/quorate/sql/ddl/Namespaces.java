@@ -137,6 +137,7 @@ public final class Namespaces {
         }
         Renames.refuseKind(kind, name, Renames.kindOf(relation));
         if (!isMove(relation.schema(), schema, session)) {
+            changes.lock(DdlLock.MAY_ALTER, relation);
             return true;
         }
         switch (relation) {
@@ -181,8 +182,8 @@ public final class Namespaces {
         }
         if (isMove(sequence.schema(), schema, session)) {
             refuseTaken(locked, schema.text(), sequence.name());
-            session.changes().put(sequence.withSchema(schema.text()));
         }
+        session.changes().put(sequence.withSchema(schema.text()));
         return true;
     }
 

@@ -133,6 +133,8 @@ public final class UserTypes {
                 throw new QuorateException(ErrorCode.DUPLICATE_OBJECT, message);
             }
             session.notice("42710", message + ", skipping");
+            // This locks the type, whose label another transaction may be renaming.
+            changes.put(type);
             return;
         }
         List<Label> labels = new ArrayList<>(type.labels());

@@ -39,6 +39,8 @@ final class CatalogDiff {
     static final String TABLE = "table";
     static final String DATABASE = "database";
 
+    static final String COMMENT = "comment";
+    static final String PRIVILEGES = "privileges";
     private static final String ROLE = "role";
 
     /// Objects with lower oids are built in and never change.
@@ -81,9 +83,28 @@ final class CatalogDiff {
         this.same = same;
     }
 
+    /// A row of the catalog.
+    record Row(String kind, long scope, Object key) {}
+
     /// Of a transaction's own statement: every descriptor that it replaced counts.
-    static Footprint ofOwn(Catalog before, Catalog after) {
-        return new CatalogDiff(before, after, CatalogDiff::isIdentical).compute();
+    ///
+    /// @param unchanged the rows that it set to the values that they had
+    static Footprint ofOwn(Catalog before, Catalog after, List<Row> unchanged) {
+        Footprint footprint = new CatalogDiff(before, after, CatalogDiff::isIdentical).compute();
+        if (!unchanged.isEmpty() && footprint.escalated().isEmpty()) {
+            footprint.escalated().addAll(footprint.exclusive());
+        }
+        for (Row row : unchanged) {
+            String name = Footprint.row(row.kind(), row.scope(), row.key());
+            footprint.exclusive().add(name);
+            if (row.scope() == Catalog.SHARED) {
+                footprint.escalated().add(name);
+            } else {
+                footprint.shared().add(Footprint.object(row.scope()));
+                footprint.escalated().add(Footprint.object(row.scope()));
+            }
+        }
+        return footprint;
     }
 
     /// Of committed changes. Statistics, write blocks and the check of modifiers do not count.
@@ -163,9 +184,9 @@ final class CatalogDiff {
         }
         CatalogKind.ALL.forEach(
                 kind -> compare(kind.noun(), old.of(kind), now.of(kind), this::object));
-        compare("comment", old.comments(), now.comments(), (target, _) -> comment(target));
+        compare(COMMENT, old.comments(), now.comments(), (target, _) -> comment(target));
 
-        compare("privileges", old.rights(), now.rights(), this::rights);
+        compare(PRIVILEGES, old.rights(), now.rights(), this::rights);
     }
 
     private interface Kind<K, V> {

@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -225,13 +226,16 @@ public final class SchemaLocks {
 
     /// Locks all that the statement has changed or relies on. Tables come first, since there a transaction that already uses one may
     /// pass the queue.
-    void lockFootprint(Catalog before) {
+    ///
+    /// @param unchanged the rows that it set to the values that they had
+    void lockFootprint(Catalog before, List<CatalogDiff.Row> unchanged) {
         Catalog after = overlay.working();
-        Footprint footprint = CatalogDiff.ofOwn(before, after);
+        Footprint footprint = CatalogDiff.ofOwn(before, after, unchanged);
         if (footprint.exclusive().isEmpty()) {
             return;
         }
         long database = temporary.database();
+        lockViews(oidsIn(unchanged, CatalogKind.VIEW));
         lockViews(
                 after
                         .objects(database)
@@ -256,6 +260,7 @@ public final class SchemaLocks {
             }
             lockFormerlyReferenced(change);
         }
+        lockSequences(oidsIn(unchanged, CatalogKind.SEQUENCE));
         lockSequences(
                 after
                         .objects(database)
@@ -270,6 +275,13 @@ public final class SchemaLocks {
         lockObjects(footprint.exclusiveLocks(), footprint.shared());
         restartIfOvertaken(footprint, manager.reload());
         footprints.add(footprint);
+    }
+
+    private static List<Long> oidsIn(List<CatalogDiff.Row> rows, CatalogKind kind) {
+        return rows.stream()
+                .filter(row -> row.kind().equals(kind.noun()))
+                .map(row -> (Long) row.key())
+                .toList();
     }
 
     /// Locks the tables that dropped foreign keys referred to. Otherwise their writers would wait for the referring table while

@@ -23,6 +23,7 @@ import io.quorate.sql.catalog.store.CatalogVersions;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.internal.InternalTransaction;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
@@ -47,6 +48,10 @@ public final class SchemaTransaction {
     private final SchemaLocks locks;
     private final SchemaLoads loads;
     private final SchemaCommit commit;
+
+    /// The rows that the running statement has set to the values that they had. They are not written, but locked as if they were: a
+    /// concurrent change must not outlast this one.
+    private final List<CatalogDiff.Row> unchanged = new ArrayList<>();
 
     /// As of the last statement; null before the first.
     private @Nullable CatalogSize size;
@@ -166,11 +171,12 @@ public final class SchemaTransaction {
             T answer = statement.get();
             requireRoom(before);
             memory.resize(overlay.bytes());
-            locks.lockFootprint(before);
+            locks.lockFootprint(before, unchanged);
             isDone = true;
             return answer;
         } finally {
             isInStatement = false;
+            unchanged.clear();
             if (!isDone) {
                 rollbackTo(mark);
             }
@@ -328,8 +334,11 @@ public final class SchemaTransaction {
 
     public void put(RightsDescriptor rights) {
         boolean isOfDatabase = catalog().database(rights.object()) != null;
-        changeIn(
-                isOfDatabase ? Catalog.SHARED : temporary.database(),
+        changeRow(
+                new CatalogDiff.Row(
+                        CatalogDiff.PRIVILEGES,
+                        isOfDatabase ? Catalog.SHARED : temporary.database(),
+                        rights.object()),
                 objects -> objects.with(rights));
     }
 
@@ -343,6 +352,9 @@ public final class SchemaTransaction {
         requireInStatement();
         if (!database.equals(catalog().database(database.oid()))) {
             overlay.changeDatabases(out -> out.put(database), catalog().with(database));
+        } else {
+            unchanged.add(
+                    new CatalogDiff.Row(CatalogDiff.DATABASE, Catalog.SHARED, database.oid()));
         }
     }
 
@@ -374,14 +386,20 @@ public final class SchemaTransaction {
         if (temporary.has(target)) {
             temporary.change(change);
         } else {
-            changeIn(target.isShared() ? Catalog.SHARED : temporary.database(), change);
+            changeRow(
+                    new CatalogDiff.Row(
+                            CatalogDiff.COMMENT,
+                            target.isShared() ? Catalog.SHARED : temporary.database(),
+                            target),
+                    change);
         }
     }
 
     /// Changes the set that an object belongs to: the session's temporary objects, the cluster's, or a database's.
     private void changeScopeOf(CatalogObject object, UnaryOperator<SchemaObjects> change) {
+        String kind = object.catalogKind().noun();
         if (object.catalogKind().storage() == CatalogKind.Storage.CLUSTER) {
-            changeIn(Catalog.SHARED, change);
+            changeRow(new CatalogDiff.Row(kind, Catalog.SHARED, object.oid()), change);
         } else if (temporary.isNamespace(
                 object instanceof CatalogObject.InSchema member
                         ? member.schema()
@@ -389,7 +407,16 @@ public final class SchemaTransaction {
             temporary.queries().note(object, this::known);
             temporary.change(change);
         } else {
-            changeIn(catalog().databaseOfTable(object.oid(), temporary.database()), change);
+            long scope = catalog().databaseOfTable(object.oid(), temporary.database());
+            changeRow(new CatalogDiff.Row(kind, scope, object.oid()), change);
+        }
+    }
+
+    private void changeRow(CatalogDiff.Row row, UnaryOperator<SchemaObjects> change) {
+        int edits = overlay.mark();
+        changeIn(row.scope(), change);
+        if (overlay.mark() == edits) {
+            unchanged.add(row);
         }
     }
 
