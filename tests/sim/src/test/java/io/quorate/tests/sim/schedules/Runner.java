@@ -118,6 +118,11 @@ final class Runner {
     }
 
     private void reset(List<Settings> wanted) {
+        if (!isQuorate) {
+            // A difference may put a statement before a COMMIT, which is not sent if that statement
+            // fails.
+            sessions.forEach(session -> require(session, "ROLLBACK"));
+        }
         // Another change may depend on a new table, as a replaced view does.
         if (undo.contains(Schema.REINSTALL)
                 || (undo.size() > 1 && undo.stream().anyMatch(sql -> sql.contains("DROP TABLE")))) {
