@@ -115,8 +115,7 @@ public final class IndexReader {
             ranges.addAll(KeyRanges.ranges(rows, access, access.index(), each, Evaluator.NO_ROW));
         }
         ScanCounts.ofRanges(rows, access, access.index(), ranges.size(), frame);
-        cursor =
-                RangeCursor.of(statement, access.index(), List.copyOf(ranges), access.reverse(), 0);
+        cursor = RangeCursor.ofAll(statement, access.index(), List.copyOf(ranges));
     }
 
     private void startSearch(@Nullable Object[] row, int expectedRows) {

@@ -21,12 +21,16 @@ final class RangeCursor implements RowCursor {
     /// How many rows of each range come with its batch.
     private static final int FRONT_ROWS = 64;
 
+    /// The same for a caller that reads all rows: a full page.
+    private static final int PAGE_ROWS = 4_096;
+
     /// Under a LIMIT, the first batch supposes so many rows in each range.
     private static final int SUPPOSED_RANGE_ROWS = 16;
 
     private final StatementAccess statement;
 
     private final boolean reverse;
+    private final int frontRows;
     private int expectedRows;
     private int batchRanges;
     private List<KeyRange> unopened;
@@ -43,15 +47,32 @@ final class RangeCursor implements RowCursor {
             List<KeyRange> ranges,
             boolean reverse,
             int expectedRows) {
-        return index.hashBuckets() == 0
-                        || ranges.isEmpty()
-                        || Buckets.isSameBucket(ranges.getFirst().start(), ranges.getLast().start())
-                ? new RangeCursor(statement, ranges, reverse, expectedRows)
-                : new BucketMerge(statement, ranges, index.hashBuckets(), reverse, expectedRows);
+        return needsMerge(index, ranges)
+                ? new BucketMerge(statement, ranges, index.hashBuckets(), reverse, expectedRows)
+                : new RangeCursor(statement, ranges, reverse, expectedRows, FRONT_ROWS);
+    }
+
+    /// Scans ranges forwards for a caller that reads them to their ends, so that long ones share their requests too.
+    static RowCursor ofAll(
+            StatementAccess statement, IndexDescriptor index, List<KeyRange> ranges) {
+        return needsMerge(index, ranges)
+                ? new BucketMerge(statement, ranges, index.hashBuckets(), false, 0)
+                : new RangeCursor(statement, ranges, false, 0, PAGE_ROWS);
+    }
+
+    private static boolean needsMerge(IndexDescriptor index, List<KeyRange> ranges) {
+        return index.hashBuckets() != 0
+                && !ranges.isEmpty()
+                && !Buckets.isSameBucket(ranges.getFirst().start(), ranges.getLast().start());
     }
 
     private RangeCursor(
-            StatementAccess statement, List<KeyRange> ranges, boolean reverse, int expectedRows) {
+            StatementAccess statement,
+            List<KeyRange> ranges,
+            boolean reverse,
+            int expectedRows,
+            int frontRows) {
+        this.frontRows = frontRows;
         this.statement = statement;
         this.unopened = ranges;
         this.batchRanges =
@@ -92,7 +113,7 @@ final class RangeCursor implements RowCursor {
         if (count == 1) {
             return List.of(statement.scan(batch.getFirst(), reverse, expectedRows));
         }
-        int firstRows = expectedRows == 0 ? FRONT_ROWS : Math.min(expectedRows, FRONT_ROWS);
+        int firstRows = expectedRows == 0 ? frontRows : Math.min(expectedRows, frontRows);
         List<RowCursor> cursors =
                 statement.scan(batch, ScanOptions.ofShortRanges(reverse, expectedRows, firstRows));
         return reverse ? cursors.reversed() : cursors;

@@ -76,6 +76,29 @@ class LevelRequestsTest {
         requireBudgets(Placement.SCATTERED, CHANGES.subList(0, 3), 60, 60);
     }
 
+    @Test
+    void parentsWithManyChildren() {
+        SoftAssertions softly = new SoftAssertions();
+        try (Shop shop = Shop.empty(Placement.NEAR)) {
+            shop.ask("CREATE TABLE parent (id int PRIMARY KEY)");
+            shop.ask("INSERT INTO parent SELECT generate_series(1, 50)");
+            for (String key : List.of("PRIMARY KEY (up, id)", "UNIQUE (up, id)")) {
+                shop.ask(
+                        "CREATE TABLE tree (id int, up int REFERENCES parent ON DELETE CASCADE, "
+                                + key
+                                + ")");
+                shop.ask(
+                        "INSERT INTO tree SELECT 1000 * id + i, id FROM parent, generate_series(1, 63 + id) i");
+                shop.ask("ANALYZE");
+                softly.assertThat(requestsOf(new Change(key, "DELETE FROM parent", "0|0"), shop))
+                        .as(key)
+                        .isLessThanOrEqualTo(30);
+                shop.ask("DROP TABLE tree");
+            }
+        }
+        softly.assertAll();
+    }
+
     private static void requireBudgets(
             Placement placement, List<Change> changes, long changeBudget, long queryBudget) {
         SoftAssertions softly = new SoftAssertions();
