@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -50,6 +51,7 @@ record Answers(CatalogNames names, Definitions definitions) {
             return ofRoutine(function, routine);
         }
         return switch (function) {
+            case "pg_my_temp_schema" -> temporarySchema();
             case "pg_table_is_visible" -> isTableVisible(oid(arguments));
             case "pg_type_is_visible" -> isTypeVisible((int) oid(arguments));
             case "enum_first", "enum_last", "enum_range" -> labels(function, arguments);
@@ -321,5 +323,12 @@ record Answers(CatalogNames names, Definitions definitions) {
 
     private static Object present(@Nullable Object[] arguments, int index) {
         return Check.present(arguments[index], "functions of the catalog are strict");
+    }
+
+    /// 0 if the session has none.
+    private long temporarySchema() {
+        String name = names.schema().temporaryNamespace();
+        NamespaceDescriptor schema = name == null ? null : names.schema().namespace(name);
+        return schema == null ? 0 : schema.oid();
     }
 }

@@ -48,6 +48,7 @@ public final class CatalogCalls {
                     "pg_has_role",
                     "pg_identify_object",
                     "row_security_active",
+                    "pg_my_temp_schema",
                     "pg_table_is_visible",
                     "pg_type_is_visible",
                     "pg_function_is_visible",

@@ -91,7 +91,6 @@ public final class SystemFunctions {
                 });
         registry.function("pg_listening_channels", (c, a) -> c.listeningChannels().iterator());
         WalFunctions.register(registry);
-        registry.function("pg_my_temp_schema", (c, a) -> 0L);
         registry.function("pg_client_encoding", (c, a) -> "UTF8");
         registry.function("getdatabaseencoding", (c, a) -> "UTF8");
     }
