@@ -43,6 +43,8 @@ final class TableQueryCostTest {
             COMMENT ON COLUMN app_orders.code IS 'printed'
             """;
 
+    private static final int TABLES_PER_COMMIT = 100;
+
     private final LoneNode node = new LoneNode();
     private int changes;
 
@@ -104,7 +106,11 @@ final class TableQueryCostTest {
 
     /// They share the prefix of their name, and a referenced table, with the table that is described.
     private static void addTables(Session session, int from, int to) {
+        run(session, "BEGIN");
         for (int i = from; i < to; i++) {
+            if (i % TABLES_PER_COMMIT == 0) {
+                run(session, "COMMIT AND CHAIN");
+            }
             run(
                     session,
                     "CREATE TABLE app_%d (id %s); COMMENT ON TABLE app_%d IS 'other'"
@@ -115,6 +121,7 @@ final class TableQueryCostTest {
                                             : "int CHECK (id > 0)",
                                     i));
         }
+        run(session, "COMMIT");
     }
 
     /// The work of two runs after a schema change. The least of several trials leaves out occasional work: a sweep of the plan

@@ -32,10 +32,16 @@ class JobQueueReadsTest {
     /// Too few for the leader to scan their deletions in the background.
     private static final int BATCH_JOBS = 125;
 
+    /// As many as a one-phase commit takes with their index entries.
+    private static final int BULK_JOBS = 4_000;
+
     private static final int MEASURED_CLAIMS = 32;
 
     /// A scan remembers tombstones only from so many in a row. Commits over several regions leave those of their locks.
     private static final int UNNOTICED_TOMBSTONES = 256;
+
+    private static final String ENQUEUE =
+            "INSERT INTO job (state) SELECT 'new' FROM generate_series(1, %d)";
 
     private final SimWorld world = new SimWorld(1);
     private final Engines engines = new Engines();
@@ -113,6 +119,7 @@ class JobQueueReadsTest {
         finishUpTo(FEW_JOBS);
         long keysMax = keysPerClaim() * 5 / 4;
         assertThat(keysMax).isBetween(1L, 150L);
+        finishInBulkUpTo(MANY_JOBS - BULK_JOBS, change);
         finishUpTo(MANY_JOBS);
         assertThat(keysPerClaim()).as("after many jobs").isLessThanOrEqualTo(keysMax);
         reshape("ALTER TABLE other SPLIT AT (0)");
@@ -147,6 +154,21 @@ class JobQueueReadsTest {
         world.runFor(Duration.ofSeconds(4));
     }
 
+    /// Finishes most jobs by range on the leader, which leaves the same versions at less cost. The worker's claims follow each batch.
+    private void finishInBulkUpTo(int jobs, String change) {
+        Connection leader = connect(1);
+        while (finishedJobs + BULK_JOBS <= jobs) {
+            Object first =
+                    run(leader, ENQUEUE.formatted(BULK_JOBS) + " RETURNING id").getFirst()[0];
+            assertThat(run(leader, change + " WHERE id >= " + first + " RETURNING id"))
+                    .hasSize(BULK_JOBS);
+            finishedJobs += BULK_JOBS;
+            finishUpTo(finishedJobs + BATCH_JOBS);
+            // Lets the stores compact their logs, which simulated disks keep on the heap.
+            world.runFor(Duration.ofMillis(250));
+        }
+    }
+
     private void finishUpTo(int jobs) {
         while (finishedJobs < jobs) {
             enqueue(BATCH_JOBS);
@@ -164,9 +186,7 @@ class JobQueueReadsTest {
     }
 
     private void enqueue(int jobs) {
-        run(
-                worker,
-                "INSERT INTO job (state) SELECT 'new' FROM generate_series(1, %d)".formatted(jobs));
+        run(worker, ENQUEUE.formatted(jobs));
     }
 
     private void finish(int jobs) {
