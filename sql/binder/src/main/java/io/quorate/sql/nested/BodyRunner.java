@@ -203,6 +203,9 @@ public interface BodyRunner extends AutoCloseable {
     /// @param chains whether the new one has the same isolation level and access mode
     void endTransaction(boolean commits, boolean chains);
 
+    /// Null unless the call may [end the transaction][#endTransaction], in a client's own session.
+    @Nullable PartSender partSender();
+
     @Override
     void close();
 }

@@ -388,6 +388,31 @@ final class Activation implements Variables, AutoCloseable {
         return -1;
     }
 
+    /// A copy of the variables, by slot, and of ROW_COUNT.
+    @SuppressWarnings("ArrayRecordComponent") // States are not compared.
+    record State(
+            @Nullable Object[] values,
+            @Nullable BodyType[] declared,
+            @Nullable BodyType[] shapes,
+            long rowCount) {}
+
+    State state() {
+        return new State(values.clone(), declared.clone(), shapes.clone(), rowCount);
+    }
+
+    void restore(State state) {
+        for (int i = 0; i < values.length; i++) {
+            declared[i] = state.declared()[i];
+            shapes[i] = state.shapes()[i];
+            store(i, state.values()[i]);
+        }
+        rowCount = state.rowCount();
+    }
+
+    long variableBytes() {
+        return variableBytes;
+    }
+
     // What the binder asks.
 
     @Override

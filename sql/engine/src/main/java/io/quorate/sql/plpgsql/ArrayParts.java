@@ -2,6 +2,7 @@ package io.quorate.sql.plpgsql;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.nested.BodyType;
 import io.quorate.sql.plpgsql.syntax.Command;
 import io.quorate.sql.plpgsql.syntax.Names;
@@ -15,17 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The elements or slices that FOREACH visits.
 final class ArrayParts {
-    private final Activation activation;
-    private final List<Names.Found> targets;
+
     private final SqlArray array;
-    private final BodyType partType;
+    private final SqlType partType;
     private final int[] lengths;
     private final int[] lowerBounds;
     private int next;
 
     ArrayParts(Activation activation, Command.ForEach loop) {
-        this.activation = activation;
-        targets = loop.targets();
+        List<Names.Found> targets = loop.targets();
         Object value = activation.evaluate(loop.array());
         SqlType type = activation.lastType().type();
         if (value == null) {
@@ -53,7 +52,7 @@ final class ArrayParts {
                             ? "FOREACH loop variable must not be of an array type"
                             : "FOREACH ... SLICE loop variable must be of an array type");
         }
-        partType = BodyType.of(slice > 0 ? type : TypeText.elementOf(type));
+        partType = slice > 0 ? type : TypeText.elementOf(type);
         int skipped = given.dimensions() - slice;
         lengths = IntStream.range(skipped, given.dimensions()).map(given::length).toArray();
         lowerBounds = IntStream.range(skipped, given.dimensions()).map(given::lowerBound).toArray();
@@ -63,12 +62,22 @@ final class ArrayParts {
         return new QuorateException(ErrorCode.DATATYPE_MISMATCH, message);
     }
 
-    /// False after the last.
-    boolean assignNext() {
-        if (next >= array.size()) {
-            return false;
-        }
-        Object part = lengths.length == 0 ? array.get(next++) : nextSlice();
+    List<OutputColumn> columns() {
+        return List.of(OutputColumn.computed("", partType));
+    }
+
+    /// A row with the next part; null after the last.
+    @Nullable Object @Nullable [] next() {
+        return next >= array.size()
+                ? null
+                : new @Nullable Object[] {lengths.length == 0 ? array.get(next++) : nextSlice()};
+    }
+
+    static void assign(
+            Activation activation,
+            List<Names.Found> targets,
+            @Nullable Object part,
+            BodyType partType) {
         if (targets.size() == 1) {
             activation.assign(targets.getFirst(), part, partType);
         } else if (part instanceof List<?> record) {
@@ -78,7 +87,6 @@ final class ArrayParts {
         } else {
             throw mismatch("cannot assign non-composite value to a row variable");
         }
-        return true;
     }
 
     private SqlArray nextSlice() {

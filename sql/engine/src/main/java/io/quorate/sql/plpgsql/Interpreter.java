@@ -7,25 +7,36 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.nested.BodyRows;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyType;
+import io.quorate.sql.nested.PartSender;
 import io.quorate.sql.plpgsql.syntax.Command;
 import io.quorate.sql.plpgsql.syntax.Conditions;
 import io.quorate.sql.plpgsql.syntax.Fragment;
-import io.quorate.sql.plpgsql.syntax.Names;
+import io.quorate.sql.plpgsql.syntax.Outline;
 import io.quorate.sql.plpgsql.syntax.Slot;
 import io.quorate.sql.type.SqlType;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the commands of one call. Each method returns null if control goes on to the next command, and otherwise the
 /// EXIT, CONTINUE or RETURN that is leaving.
 final class Interpreter {
     private static final BodyType TEXT = BodyType.of(SqlType.TEXT);
+    private static final @Nullable Object[] NO_VALUES = {};
 
     private final Activation activation;
     private final BodyRunner runner;
     private final Results results;
     private final Queries queries;
     private final Reports reports;
+
+    /// Null unless the call is of a procedure that commits, on its gateway.
+    private @Nullable RemoteParts remote;
+
+    /// Whether a [stop][Outline#isStop] leaves instead of running, because the rounds of a loop run for another node.
+    private boolean leavesAtStop;
 
     Interpreter(Activation activation, Results results) {
         this.activation = activation;
@@ -37,19 +48,72 @@ final class Interpreter {
 
     @Nullable Object run() {
         runner.describeBy(activation::place);
+        PartSender sender = runner.partSender();
+        if (sender != null && outline().endsTransactions()) {
+            remote = new RemoteParts(activation, reports, sender);
+        }
         try {
             boolean hasReturned =
-                    block(activation.function().program().block()) instanceof Command.Return;
+                    offer(activation.function().program().block()) instanceof Command.Return;
             return results.finish(hasReturned);
         } catch (QuorateException error) {
             throw reports.located(error);
         }
     }
 
+    /// Runs a part of the call for its gateway.
+    Part.Outcome runPart(Part part) {
+        runner.describeBy(activation::place);
+        Command command = outline().command(part.command());
+        Deque<@Nullable Object[]> rows = new ArrayDeque<>(part.rounds());
+        leavesAtStop = !rows.isEmpty();
+        activation.reach(command);
+        try {
+            Command last =
+                    leavesAtStop
+                            ? runRounds(
+                                    new Rounds(
+                                            (Command.Repeated) command, part.columns(), rows::poll))
+                            : run(command);
+            return new Part.Outcome(
+                    activation.state(),
+                    part.rounds().size() - rows.size(),
+                    last == null ? null : outline().numberOf(last));
+        } catch (QuorateException error) {
+            throw reports.located(error);
+        }
+    }
+
+    private Outline outline() {
+        return activation.function().outline();
+    }
+
+    /// Runs a command, on another node if that is better.
+    private @Nullable Command offer(Command command) {
+        if (leavesAtStop && outline().isStop(command)) {
+            return command;
+        }
+        return remote == null ? run(command) : remote.run(command, () -> run(command));
+    }
+
+    /// Goes on inside a block, branch or round, from the stop that another node has reached.
+    @SuppressWarnings("ReferenceEquality") // Equal commands may stand in several places.
+    private @Nullable Command resume(Command outer, Command stop) {
+        List<Command> rest = outline().from(stop, outer);
+        Command leaving = rest.getFirst() == stop ? run(stop) : resume(rest.getFirst(), stop);
+        leaving = leaving == null ? run(rest.subList(1, rest.size())) : leaving;
+        return outer instanceof Command.Block block ? leave(block.label(), leaving) : leaving;
+    }
+
+    /// Null if a jump ends at this label.
+    private static @Nullable Command leave(Command.Label label, @Nullable Command leaving) {
+        return leaving instanceof Command.Jump jump && jump.label() == label ? null : leaving;
+    }
+
     private @Nullable Command run(List<Command> commands) {
         long enclosing = activation.operandBytes();
         for (int i = 0; i < commands.size(); i++) {
-            Command leaving = run(commands.get(i));
+            Command leaving = offer(commands.get(i));
             activation.releaseOperands(enclosing);
             if (leaving != null) {
                 return leaving;
@@ -80,7 +144,7 @@ final class Interpreter {
                 return block(block);
             }
             case Command.Loop loop -> {
-                return loop(loop);
+                return repeat(new Rounds(loop, List.of(), () -> NO_VALUES));
             }
             case Command.ForRange loop -> {
                 return forRange(loop);
@@ -118,11 +182,17 @@ final class Interpreter {
             initialize(declaration);
             activation.releaseOperands(enclosing);
         }
-        Command leaving =
-                block.handlers() == null ? run(block.body()) : guarded(block, block.handlers());
-        return leaving instanceof Command.Jump jump && jump.label() == block.label()
-                ? null
-                : leaving;
+        if (block.handlers() == null) {
+            return leave(block.label(), run(block.body()));
+        }
+        // The gateway cannot resume inside a subtransaction or its handler.
+        boolean leftAtStop = leavesAtStop;
+        leavesAtStop = false;
+        try {
+            return leave(block.label(), guarded(block, block.handlers()));
+        } finally {
+            leavesAtStop = leftAtStop;
+        }
     }
 
     private void initialize(Command.Declaration declaration) {
@@ -194,42 +264,46 @@ final class Interpreter {
 
     // Loops.
 
-    /// Prepares each round of a loop.
-    private interface Rounds {
-        /// False if there is no further one.
-        boolean next();
+    private @Nullable Command repeat(Rounds rounds) {
+        Command.Repeated loop = rounds.loop();
+        Command leaving = runRounds(rounds);
+        if (!(loop instanceof Command.Loop)) {
+            activation.setFound(rounds.taken() > 0);
+        }
+        return leaving instanceof Command.Loop ? null : leave(loop.body().label(), leaving);
     }
 
-    /// @param setsFound whether FOUND tells afterwards if there was a round
-    private @Nullable Command repeat(
-            Command loop, Command.Body body, boolean setsFound, Rounds rounds) {
-        boolean found = false;
+    /// Null after the last round. Returns a WHILE itself once its condition is false.
+    @SuppressWarnings("ReferenceEquality") // Equal commands may stand in several places.
+    private @Nullable Command runRounds(Rounds rounds) {
+        Command.Repeated loop = rounds.loop();
+        Fragment condition = loop instanceof Command.Loop plain ? plain.condition() : null;
         Command leaving = null;
         long enclosing = activation.operandBytes();
-        while (leaving == null && rounds.next()) {
-            found = true;
+        while (leaving == null) {
             Cancellation.step();
-            leaving = run(body.commands());
-            if (leaving instanceof Command.Jump jump
-                    && jump.label() == body.label()
-                    && jump.continues()) {
-                leaving = null;
+            Part.Outcome outcome = remote == null ? null : remote.sendRounds(rounds);
+            if (outcome != null) {
+                Command last = outcome.lastIn(outline());
+                leaving =
+                        last != null && last != loop && outline().isStop(last)
+                                ? resume(loop, last)
+                                : last;
+            } else if (rounds.next(activation)) {
+                leaving =
+                        condition == null || activation.holds(condition)
+                                ? run(loop.body().commands())
+                                : loop;
+            } else {
+                return null;
+            }
+            if (leaving instanceof Command.Jump jump && jump.continues()) {
+                leaving = leave(loop.body().label(), jump);
             }
             activation.releaseOperands(enclosing);
             activation.reach(loop);
         }
-        if (setsFound) {
-            activation.setFound(found);
-        }
-        return leaving instanceof Command.Jump jump && jump.label() == body.label()
-                ? null
-                : leaving;
-    }
-
-    private @Nullable Command loop(Command.Loop loop) {
-        Fragment condition = loop.condition();
-        return repeat(
-                loop, loop.body(), false, () -> condition == null || activation.holds(condition));
+        return leaving;
     }
 
     private @Nullable Command forRange(Command.ForRange loop) {
@@ -243,18 +317,16 @@ final class Interpreter {
         }
         activation.declare(loop.counter());
         long[] next = {first};
-        return repeat(
-                loop,
-                loop.body(),
-                true,
+        Supplier<@Nullable Object @Nullable []> counter =
                 () -> {
-                    if (loop.isReverse() ? next[0] < last : next[0] > last) {
-                        return false;
+                    long value = next[0];
+                    if (loop.isReverse() ? value < last : value > last) {
+                        return null;
                     }
-                    activation.store(loop.counter().index(), next[0]);
                     next[0] += loop.isReverse() ? -step : step;
-                    return true;
-                });
+                    return new Object[] {value};
+                };
+        return repeat(new Rounds(loop, List.of(), counter));
     }
 
     private long bound(Fragment fragment, String what) {
@@ -267,19 +339,12 @@ final class Interpreter {
 
     private @Nullable Command forRows(Command.ForRows loop) {
         try (BodyRows rows = queries.rowsOf(loop.rows())) {
-            boolean[] isFirst = {true};
-            return repeat(
-                    loop,
-                    loop.body(),
-                    true,
-                    () -> {
-                        @Nullable Object[] row = rows.next();
-                        if (row != null || isFirst[0]) {
-                            activation.assignRow(loop.targets(), rows.columns(), row);
-                        }
-                        isFirst[0] = false;
-                        return row != null;
-                    });
+            Rounds rounds = new Rounds(loop, rows);
+            Command leaving = repeat(rounds);
+            if (rounds.taken() == 0) {
+                activation.assignRow(loop.targets(), rows.columns(), null);
+            }
+            return leaving;
         }
     }
 
@@ -289,21 +354,9 @@ final class Interpreter {
         queries.open(loop.open());
         String name = queries.nameOf(cursor);
         activation.declare(loop.record());
-        List<Names.Found> target = List.of(new Names.Found(loop.record(), null));
         Command leaving;
         try (BodyRows rows = runner.loopOver(name)) {
-            leaving =
-                    repeat(
-                            loop,
-                            loop.body(),
-                            true,
-                            () -> {
-                                @Nullable Object[] row = rows.next();
-                                if (row != null) {
-                                    activation.assignRow(target, rows.columns(), row);
-                                }
-                                return row != null;
-                            });
+            leaving = repeat(new Rounds(loop, rows));
         }
         if (runner.hasCursor(name)) {
             runner.closeCursor(name);
@@ -314,6 +367,6 @@ final class Interpreter {
 
     private @Nullable Command forEach(Command.ForEach loop) {
         ArrayParts parts = new ArrayParts(activation, loop);
-        return repeat(loop, loop.body(), true, parts::assignNext);
+        return repeat(new Rounds(loop, parts.columns(), parts::next));
     }
 }

@@ -1,8 +1,10 @@
 package io.quorate.sql.plpgsql;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.Restart;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.nested.BodyExpression;
 import io.quorate.sql.nested.BodyRunner;
@@ -12,6 +14,7 @@ import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.plpgsql.syntax.Fragment;
 import io.quorate.sql.plpgsql.syntax.Header;
+import io.quorate.sql.plpgsql.syntax.Outline;
 import io.quorate.sql.plpgsql.syntax.Program;
 import io.quorate.sql.plpgsql.syntax.Slot;
 import io.quorate.sql.type.SqlType;
@@ -29,8 +32,7 @@ public final class PlFunction {
     private static final long BYTES_PER_CHARACTER = 32;
 
     private final Program program;
-    private final String signature;
-    private final Variables.Precedence precedence;
+    private final Part.Procedure procedure;
     private final int[] outputs;
     private final int foundSlot;
 
@@ -45,6 +47,8 @@ public final class PlFunction {
 
     private final Conversion resultConversion = new Conversion();
 
+    private @Nullable Outline outline;
+
     /// For the table as it was at the last call.
     private @Nullable TriggerVariables triggerVariables;
 
@@ -52,9 +56,13 @@ public final class PlFunction {
     ///
     /// @param signature as CONTEXT shows it, such as `f(integer)`
     PlFunction(Header header, String signature, String source, BodyRunner runner) {
-        this.signature = signature;
-        program = Program.parse(header, source);
-        precedence = program.precedence() == null ? precedenceOf(runner) : program.precedence();
+        this(new Part.Procedure(header, signature, source, precedenceOf(runner)));
+    }
+
+    private PlFunction(Part.Procedure procedure) {
+        this.procedure = procedure;
+        Header header = procedure.header();
+        program = Program.parse(header, procedure.source());
         outputs =
                 IntStream.range(0, header.parameters().size())
                         .filter(i -> header.parameters().get(i).isOutput())
@@ -86,6 +94,33 @@ public final class PlFunction {
                     .call(runner, new Object[0], null);
         } finally {
             StatementMemory.unpin(bytes);
+        }
+    }
+
+    /// Runs a [Part] for another node, and returns its encoded outcome.
+    public static ByteSlice runPart(String source, ByteSlice state, BodyRunner runner) {
+        Part part = PartCodec.decodePart(source, state);
+        PlFunction function =
+                runner.cached(
+                        part.procedure(),
+                        PlFunction.class,
+                        source.length(),
+                        () -> new PlFunction(part.procedure()));
+        if (function.program.hasWrite()) {
+            runner.expectWrite();
+        }
+        try (Activation activation = new Activation(function, runner)) {
+            activation.restore(part.variables());
+            Results results = new Results(activation, function.header().result(), null);
+            Part.Outcome outcome = new Interpreter(activation, results).runPart(part);
+            ByteSlice encoded =
+                    activation.variableBytes() > 2 * RemoteParts.BYTES_MAX
+                            ? null
+                            : PartCodec.encode(outcome);
+            if (encoded == null) {
+                throw Restart.NEEDS_GATEWAY.error();
+            }
+            return encoded;
         }
     }
 
@@ -137,16 +172,27 @@ public final class PlFunction {
         return program;
     }
 
+    Part.Procedure procedure() {
+        return procedure;
+    }
+
+    Outline outline() {
+        if (outline == null) {
+            outline = new Outline(program.block());
+        }
+        return outline;
+    }
+
     Header header() {
         return program.header();
     }
 
     String signature() {
-        return signature;
+        return procedure.signature();
     }
 
     Variables.Precedence precedence() {
-        return precedence;
+        return Objects.requireNonNullElse(program.precedence(), procedure.precedence());
     }
 
     /// The slots of the output parameters.

@@ -47,6 +47,11 @@ final class Reports {
         return result;
     }
 
+    /// Notes that an error has this call's line already, from another node.
+    void noteLocated(QuorateException error) {
+        located = error;
+    }
+
     /// Keeps the error for its handler, and returns that of the enclosing handler.
     @Nullable QuorateException beginHandler(QuorateException error) {
         ErrorObject object = error.object();

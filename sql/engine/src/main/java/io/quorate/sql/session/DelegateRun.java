@@ -20,8 +20,10 @@ import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.plan.explain.PlanReport;
+import io.quorate.sql.plpgsql.PlFunction;
 import io.quorate.sql.sequence.SequenceCache.Values;
 import io.quorate.sql.session.body.BodyRules;
 import io.quorate.sql.session.body.SessionBodies.Allowed;
@@ -45,6 +47,7 @@ import io.quorate.sql.session.runner.Forwarding;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.sql.session.runner.SessionSequences;
+import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementResult;
 import io.quorate.sql.session.transaction.ReadLocks;
 import io.quorate.sql.session.transaction.SessionTransaction;
@@ -165,7 +168,14 @@ final class DelegateRun {
 
     ForwardReply run() {
         transactions.starter().delegateTo(this::begin);
-        transactions.clock().follow(request.transactionMicros(), request.statementMicros());
+        transactions
+                .clock()
+                .follow(
+                        request.transactionMicros(),
+                        request.statementMicros(),
+                        request.routine() == null
+                                ? request.statementMicros()
+                                : request.routine().clockMicros());
         transactions.active().skipHiddenRowsTo(request.hiddenRows());
         transactions
                 .captured()
@@ -264,10 +274,7 @@ final class DelegateRun {
             }
             sequences.startJournal();
             try {
-                results.add(
-                        request.routine() == null || request.routine().hasPlan()
-                                ? runOne(call)
-                                : runUtility(call));
+                results.add(runCall(call));
             } catch (RuntimeException | Error failure) {
                 QuorateException error = InternalErrors.ofStatement(failure);
                 if (reportToClient(error)) {
@@ -323,6 +330,31 @@ final class DelegateRun {
                         : BodyRules.mayComeFromDelegate(error));
     }
 
+    private Result runCall(Call call) {
+        return switch (request.routine() == null
+                ? RoutineWire.Kind.PLANNED
+                : request.routine().kind()) {
+            case PLANNED -> runOne(call);
+            case UTILITY -> runUtility(call);
+            case PART -> runPart(call);
+        };
+    }
+
+    private Result runPart(Call call) {
+        beginStatement(call);
+        StatementContext context = parts.runner().beginUtility();
+        ByteSlice state;
+        try (BodyRunner callers = parts.bodies().enterProcedure(context, false);
+                BodyRunner body = parts.bodies().enterProcedure(context, false)) {
+            // PG_CONTEXT lists the procedure's callers, which only the gateway knows.
+            callers.describeBy(() -> {
+                throw Restart.NEEDS_GATEWAY.error();
+            });
+            state = PlFunction.runPart(call.sql(), call.values(), body);
+        }
+        return endUtility(call, 0, state);
+    }
+
     /// DO or CALL.
     private Result runUtility(Call call) {
         StatementHandle handle =
@@ -339,11 +371,15 @@ final class DelegateRun {
         try (Portal portal = delegate.utilities().portal(handle, valuesOf(call, handle))) {
             portal.execute(0, row -> keep(row, rows));
         }
+        return endUtility(call, rows.count(), rows.bytes());
+    }
+
+    private Result endUtility(Call call, int rowCount, ByteSlice rows) {
         requireTransferable();
         return new Result(
                 0,
-                rows.count(),
-                rows.bytes(),
+                rowCount,
+                rows,
                 ByteSlice.EMPTY,
                 endStatement(call, !transactions.deferred().isEmpty()),
                 CustomRuns.NONE,

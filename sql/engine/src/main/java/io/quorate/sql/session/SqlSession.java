@@ -166,6 +166,7 @@ public final class SqlSession
                         cursors,
                         memory);
         parts.bodies().serve(dispatcher);
+        parts.bodies().sendPartsBy(forwarder.partSender());
         replication = replicates ? new ReplicationCommands(services, session, parts.slots()) : null;
     }
 

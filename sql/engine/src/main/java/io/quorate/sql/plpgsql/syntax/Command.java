@@ -71,8 +71,13 @@ public sealed interface Command {
 
     record Body(Label label, List<Command> commands) {}
 
+    /// A loop of any kind.
+    sealed interface Repeated extends Command {
+        Body body();
+    }
+
     /// @param condition of WHILE; null for LOOP
-    record Loop(int line, @Nullable Fragment condition, Body body) implements Command {
+    record Loop(int line, @Nullable Fragment condition, Body body) implements Repeated {
         @Override
         public String title() {
             return condition == null ? "LOOP" : "WHILE";
@@ -87,21 +92,21 @@ public sealed interface Command {
             Fragment last,
             @Nullable Fragment step,
             Body body)
-            implements Command {
+            implements Repeated {
         @Override
         public String title() {
             return "FOR with integer loop variable";
         }
     }
 
-    record ForRows(int line, List<Names.Found> targets, Rows rows, Body body) implements Command {
+    record ForRows(int line, List<Names.Found> targets, Rows rows, Body body) implements Repeated {
         @Override
         public String title() {
             return rows instanceof Written ? "FOR over SELECT rows" : "FOR over EXECUTE statement";
         }
     }
 
-    record ForCursor(int line, Slot record, Open open, Body body) implements Command {
+    record ForCursor(int line, Slot record, Open open, Body body) implements Repeated {
         @Override
         public String title() {
             return "FOR over cursor";
@@ -110,7 +115,7 @@ public sealed interface Command {
 
     /// @param slice the dimensions of each part; 0 for elements
     record ForEach(int line, List<Names.Found> targets, int slice, Fragment array, Body body)
-            implements Command {
+            implements Repeated {
         @Override
         public String title() {
             return "FOREACH over array";

@@ -29,6 +29,7 @@ import io.quorate.sql.nested.BodyRows;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyStatement;
 import io.quorate.sql.nested.BodyType;
+import io.quorate.sql.nested.PartSender;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.TriggerScope;
 import io.quorate.sql.nested.Variables;
@@ -635,6 +636,9 @@ final class Body implements BodyRunner {
                             (rowsMax, sink) ->
                                     portal.execute(rowsMax, sink)
                                             instanceof Portal.Outcome.Suspended,
+                            portal instanceof RowPortal planned
+                                    && !planned.plan().physical().writes()
+                                    && !planned.plan().mayRunVolatileRoutine(),
                             bodies.workspaces(),
                             closed -> {
                                 loops.remove(closed);
@@ -793,6 +797,7 @@ final class Body implements BodyRunner {
                             return cursor.execute(Math.min(rowsMax, 1), sink)
                                     instanceof Portal.Outcome.Suspended;
                         },
+                        false,
                         bodies.workspaces(),
                         loops::remove);
         loops.add(rows);
@@ -874,6 +879,11 @@ final class Body implements BodyRunner {
         }
         modes.forEach((name, value) ->
                 settings.set(name, value, true, Settings.Phase.BEFORE_FIRST_QUERY));
+    }
+
+    @Override
+    public @Nullable PartSender partSender() {
+        return mayEndTransaction() ? bodies.partSender() : null;
     }
 
     @Override

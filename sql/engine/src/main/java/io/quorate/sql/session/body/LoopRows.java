@@ -1,5 +1,6 @@
 package io.quorate.sql.session.body;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.exec.spill.HeldRows;
@@ -24,6 +25,7 @@ final class LoopRows implements BodyRows {
 
     private final List<OutputColumn> columns;
     private final Source source;
+    private final boolean isPure;
     private final Workspaces workspaces;
     private final Consumer<LoopRows> onClose;
     private final Workspace workspace;
@@ -31,14 +33,18 @@ final class LoopRows implements BodyRows {
     private Iterator<@Nullable Object[]> rows = Collections.emptyIterator();
     private int batchRows = FIRST_BATCH_ROWS;
     private boolean hasMore = true;
+    private @Nullable QuorateException failure;
 
+    /// @param isPure whether fetching has no side effects
     LoopRows(
             List<OutputColumn> columns,
             Source source,
+            boolean isPure,
             Workspaces workspaces,
             Consumer<LoopRows> onClose) {
         this.columns = columns;
         this.source = source;
+        this.isPure = isPure;
         this.workspaces = workspaces;
         this.onClose = onClose;
         workspace = workspaces.open();
@@ -59,6 +65,11 @@ final class LoopRows implements BodyRows {
         return rows.hasNext() ? rows.next() : null;
     }
 
+    @Override
+    public boolean canReadAhead() {
+        return isPure || !hasMore;
+    }
+
     /// Fetches all that is left, so that the rows outlive their transaction.
     void materialize() {
         if (hasMore) {
@@ -67,11 +78,19 @@ final class LoopRows implements BodyRows {
     }
 
     private void fetch(int rowsMax) {
+        if (failure != null) {
+            throw failure;
+        }
         HeldRows next = workspace.holdRows();
         rows.forEachRemaining(next::add);
         batch.close();
         batch = next;
-        hasMore = source.fetch(rowsMax, next::add);
+        try {
+            hasMore = source.fetch(rowsMax, next::add);
+        } catch (QuorateException error) {
+            failure = error;
+            throw error;
+        }
         rows = next.iterator();
     }
 

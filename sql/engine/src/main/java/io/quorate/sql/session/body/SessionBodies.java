@@ -10,6 +10,7 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.nested.BodyRunner;
+import io.quorate.sql.nested.PartSender;
 import io.quorate.sql.session.portal.Cursors;
 import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementPlanner;
@@ -42,6 +43,7 @@ public final class SessionBodies implements Bodies {
     private final Cursors sessionCursors;
 
     private @Nullable ClientStatements client;
+    private @Nullable PartSender partSender;
 
     private Allowed allowed = Allowed.ALL;
     private @Nullable Body innermost;
@@ -83,6 +85,15 @@ public final class SessionBodies implements Bodies {
     /// Must precede the first call of a routine.
     public void serve(ClientStatements statements) {
         client = statements;
+    }
+
+    /// For a client's session.
+    public void sendPartsBy(PartSender sender) {
+        partSender = sender;
+    }
+
+    @Nullable PartSender partSender() {
+        return partSender;
     }
 
     /// For a delegate's next statement.

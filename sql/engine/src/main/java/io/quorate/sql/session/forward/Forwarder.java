@@ -18,6 +18,7 @@ import io.quorate.sql.function.CallContext;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.Pipeline.Upcoming;
 import io.quorate.sql.lock.SessionLocks;
+import io.quorate.sql.nested.PartSender;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
@@ -100,6 +101,7 @@ public final class Forwarder implements TransactionListener {
     private final WholeForwarder wholes;
     private final LeafForwarder leaves;
     private final RoutineForwarder routines;
+    private final PartForwarder parts;
     private final Deque<Ahead> ahead = new ArrayDeque<>();
     private Pipeline pipeline = Pipeline.NONE;
 
@@ -162,6 +164,19 @@ public final class Forwarder implements TransactionListener {
         wholes = new WholeForwarder(node, session, sequences, requests);
         leaves = new LeafForwarder(node, session, sequences, requests);
         routines = new RoutineForwarder(node, session, sequences, notices, requests, wholes);
+        parts =
+                new PartForwarder(
+                        node,
+                        session,
+                        routines,
+                        () ->
+                                isSwitchedOn()
+                                        && allowsRoutineRun(session.schema())
+                                        && canDelegate(session.schema()));
+    }
+
+    public PartSender partSender() {
+        return parts;
     }
 
     public void setPipeline(Pipeline following) {
@@ -204,9 +219,11 @@ public final class Forwarder implements TransactionListener {
     }
 
     private boolean isEnabled() {
-        return !block.isInRoutine()
-                && node.isEnabled()
-                && session.settings().forStatements().forwards();
+        return !block.isInRoutine() && isSwitchedOn();
+    }
+
+    private boolean isSwitchedOn() {
+        return node.isEnabled() && session.settings().forStatements().forwards();
     }
 
     private @Nullable Route predictRoute(Located located, RowStatement statement, Schema schema) {
@@ -873,6 +890,7 @@ public final class Forwarder implements TransactionListener {
 
     @Override
     public void endTransaction(boolean committed) {
+        parts.endTransaction();
         ahead.clear();
         statementsAlone = 0;
         hasReturnedEarly = false;

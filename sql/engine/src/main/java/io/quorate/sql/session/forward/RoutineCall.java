@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A statement that is sent as a routine run.
 ///
-/// @param plan null for DO and CALL
+/// @param plan null for DO, CALL and their parts
 /// @param commits whether the other node commits it. Otherwise it runs in a leaf
 record RoutineCall(
         ForwardRequest.Call call,

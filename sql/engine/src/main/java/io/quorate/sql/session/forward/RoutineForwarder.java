@@ -98,12 +98,21 @@ final class RoutineForwarder {
         }
         Integer left = runsToStay.get(keyOf(handle));
         if (left == null || left == 0) {
-            watch = new RoutineWatch(node, session, sequences, notices, left != null && sends == 0);
+            startWatch(left != null && sends == 0);
         } else if (left == 1) {
             runsToStay.remove(keyOf(handle));
         } else {
             remember(handle, left - 1);
         }
+    }
+
+    void startWatch(boolean movesAtOnce) {
+        watch = new RoutineWatch(node, session, sequences, notices, movesAtOnce);
+    }
+
+    /// Whether a run was sent since [#endStatement].
+    boolean hasSent() {
+        return sends > 0;
     }
 
     void keepHere() {
@@ -127,6 +136,7 @@ final class RoutineForwarder {
         remember(handle, 0);
     }
 
+    /// Also after a part or a transaction of a procedure, which will not run again.
     void endStatement() {
         sends = 0;
         notices.forgetRelayed();
@@ -136,6 +146,21 @@ final class RoutineForwarder {
 
     /// Returns a reply with a result, or throws the statement's error. With any other reply, or null, it has to run here.
     @Nullable ForwardReply send(StatementHandle handle, RoutineCall statement) {
+        ForwardReply reply =
+                send(
+                        statement.plan() == null
+                                ? RoutineWire.Kind.UTILITY
+                                : RoutineWire.Kind.PLANNED,
+                        statement);
+        if (reply != null && reply.ending() == Ending.UNSUITED) {
+            sends = SENDS_MAX;
+            remember(handle, RUNS_AFTER_REFUSAL);
+        }
+        return reply;
+    }
+
+    /// The same, without remembering a refusal.
+    @Nullable ForwardReply send(RoutineWire.Kind kind, RoutineCall statement) {
         sends++;
         RoutineWire.RunId id =
                 new RoutineWire.RunId(session.login().processId(), node.env().clock().nanos());
@@ -143,7 +168,7 @@ final class RoutineForwarder {
                 new PolledCall(
                         node,
                         statement.home(),
-                        new RoutineWire.Start(id, statement.plan() != null),
+                        new RoutineWire.Start(id, kind, transactions.clock().nowMicros()),
                         notices);
         ForwardReply reply =
                 statement.commits()
@@ -167,10 +192,6 @@ final class RoutineForwarder {
         }
         call.throwIfInterrupted();
         notices.expectRepetition();
-        if (reply != null && reply.ending() == Ending.UNSUITED) {
-            sends = SENDS_MAX;
-            remember(handle, RUNS_AFTER_REFUSAL);
-        }
         return reply;
     }
 

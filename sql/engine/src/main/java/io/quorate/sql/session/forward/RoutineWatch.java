@@ -23,7 +23,7 @@ final class RoutineWatch {
     // A move repeats the reads so far, and sends the transaction's writes along. For each of these
     // amounts it takes one statement to justify that.
     private static final int KEYS_PER_STATEMENT = 1_024;
-    private static final int BYTES_PER_STATEMENT = 32 << 10;
+    static final int BYTES_PER_STATEMENT = 32 << 10;
 
     /// A notice forces the decision. The statement then moves unless that costs more than so many statements.
     private static final int FORCED_COST_MAX = 32;

@@ -30,8 +30,19 @@ public final class RoutineWire {
     /// @param sentNanos by its gateway's clock
     public record RunId(@Fixed int processId, @Fixed long sentNanos) {}
 
-    /// @param hasPlan false for DO and CALL
-    public record Start(RunId id, boolean hasPlan) {}
+    /// What a run executes. Numbered by position on the wire.
+    public enum Kind {
+        /// DO or CALL.
+        UTILITY,
+        /// A query or a change of rows.
+        PLANNED,
+        /// A [part][io.quorate.sql.nested.PartSender] of a procedure. The call has the procedure's source as its text and the state as its values. The
+        /// result has the new state as its rows.
+        PART
+    }
+
+    /// @param clockMicros the gateway's `clock_timestamp()`
+    public record Start(RunId id, Kind kind, @Fixed long clockMicros) {}
 
     /// @param noticesReceived how many the delegate can forget
     public record Poll(RunId id, long noticesReceived, boolean cancels) {}

@@ -18,6 +18,9 @@ public final class SessionClock {
     private boolean isInRoutine;
     private long lastTick = Long.MIN_VALUE;
 
+    /// When a forwarded statement was sent, by its gateway's clock.
+    private long sentMicros;
+
     /// When a forwarded statement arrived, by the monotonic clock; null in a client's session.
     private volatile @Nullable Long arrivedNanos;
 
@@ -29,7 +32,7 @@ public final class SessionClock {
     public long nowMicros() {
         Long arrived = arrivedNanos;
         if (arrived != null) {
-            return statementMicros + (clock.nanos() - arrived) / 1_000_000 * MICROS_PER_MILLI;
+            return sentMicros + (clock.nanos() - arrived) / 1_000_000 * MICROS_PER_MILLI;
         }
         return (clock.wallMillis() - EPOCH_MILLIS) * MICROS_PER_MILLI;
     }
@@ -65,10 +68,12 @@ public final class SessionClock {
     }
 
     /// Goes on from the times of a gateway, so that its session sees one clock.
-    public void follow(long gatewayTransactionMicros, long gatewayStatementMicros) {
+    public void follow(
+            long gatewayTransactionMicros, long gatewayStatementMicros, long gatewayNowMicros) {
         hasTransactionTime = true;
         transactionMicros = gatewayTransactionMicros;
         statementMicros = gatewayStatementMicros;
+        sentMicros = Math.max(gatewayNowMicros, gatewayTransactionMicros);
         arrivedNanos = clock.nanos();
     }
 

@@ -281,7 +281,6 @@ public final class TransactionStarter {
                 && !active.readsPast()
                 && !active.hasChosenSnapshot()
                 && !settings.forStatements().isReplica()
-                && !block.isInRoutine()
                 && !active.changesSchema()
                 && !guard.hasAdvanced()
                 && bound.catalog() == now

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// of its input: a tag, then the value as [ValueEncoding] has it, after its length where that varies.
 ///
 /// Types inside of arrays and records are numbers in a list that stays in memory: the bytes are read by
-/// the codec that wrote them, and by no other. Values without such types are also a wire format: [ShuffleOutput] sends them to
+/// a codec with the same list. Values without such types are also a wire format: [ShuffleOutput] sends them to
 /// other nodes, which may run an earlier release.
-final class RowCodec {
+public final class RowCodec {
     /// Of tags and values.
     static final int VERSION = 1;
 
@@ -51,17 +51,31 @@ final class RowCodec {
     private static final int BITS = 16;
     private static final int TYPED = 17;
 
-    private final List<SqlType> types = new ArrayList<>();
+    private final List<SqlType> types;
     private final ByteWriter part = new ByteWriter();
 
-    void write(@Nullable Object[] row, ByteWriter out) {
+    public RowCodec() {
+        this(List.of());
+    }
+
+    /// @param types those of the codec whose rows it reads
+    public RowCodec(List<SqlType> types) {
+        this.types = new ArrayList<>(types);
+    }
+
+    /// The types that its rows refer to by number.
+    public List<SqlType> types() {
+        return List.copyOf(types);
+    }
+
+    public void write(@Nullable Object[] row, ByteWriter out) {
         out.putVarInt(row.length);
         for (Object value : row) {
             put(value, out);
         }
     }
 
-    @Nullable Object[] read(ByteReader in) {
+    public @Nullable Object[] read(ByteReader in) {
         @Nullable Object[] row = new Object[in.getCount()];
         for (int i = 0; i < row.length; i++) {
             row[i] = get(in);
@@ -212,8 +226,8 @@ final class RowCodec {
         return record;
     }
 
-    /// There are few, and the last ones come again.
-    private int numberOf(SqlType type) {
+    /// Adds a type to the list unless it is there. There are few, and the last ones come again.
+    public int numberOf(SqlType type) {
         for (int i = types.size() - 1; i >= 0; i--) {
             if (types.get(i).equals(type)) {
                 return i;

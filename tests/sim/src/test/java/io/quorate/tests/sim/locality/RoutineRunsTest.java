@@ -1,9 +1,7 @@
 package io.quorate.tests.sim.locality;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
@@ -12,11 +10,9 @@ import io.quorate.sim.LinkQuality;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
-import io.quorate.tests.sim.SqlConversation;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -43,9 +39,9 @@ class RoutineRunsTest {
     private final Cluster cluster = new Cluster(world, engines::start);
     private final NodeId leader;
     private final NodeId gateway;
-    private final Connection owner;
-    private final Connection other;
-    private Connection client;
+    private final NodeClient owner;
+    private final NodeClient other;
+    private NodeClient client;
     private long returnedBefore;
     private int routines;
 
@@ -57,8 +53,8 @@ class RoutineRunsTest {
         world.run(any.env(), () -> any.tso().oracle().next());
         leader = any.tso().leader();
         gateway = new NodeId(leader.value() % 3 + 1);
-        owner = new Connection(leader);
-        other = new Connection(new NodeId(gateway.value() % 3 + 1));
+        owner = connectTo(leader);
+        other = connectTo(new NodeId(gateway.value() % 3 + 1));
         owner.run("CREATE TABLE item (id int PRIMARY KEY, n int CHECK (n >= 0))");
         owner.run("CREATE TABLE log (id serial PRIMARY KEY, note text)");
         owner.run("INSERT INTO item SELECT i, 0 FROM generate_series(1, 3000) i");
@@ -71,7 +67,7 @@ class RoutineRunsTest {
     @BeforeEach
     void connect() {
         owner.run("UPDATE item SET n = 0 WHERE id <= 30");
-        client = new Connection(gateway);
+        client = connectTo(gateway);
         client.run("SELECT * FROM item, log WHERE item.id = 1 AND log.id = 1");
         returnedBefore = counter(RETURNED);
     }
@@ -303,12 +299,7 @@ class RoutineRunsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                BUMP_30 + "COMMIT;" + BUMP_30 + "ROLLBACK;",
-                BUMP_30 + "LOCK log;",
-                "PERFORM pg_advisory_xact_lock(1);" + BUMP_30
-            })
+    @ValueSource(strings = {BUMP_30 + "LOCK log;", "PERFORM pg_advisory_xact_lock(1);" + BUMP_30})
     void whatIsKnownToNeedTheSessionIsNotSent(String code) {
         client.run(define("CALL", "BEGIN " + code + " END"));
 
@@ -489,56 +480,7 @@ class RoutineRunsTest {
         return IntStream.rangeClosed(first, last).mapToObj(Integer::toString).toList();
     }
 
-    private final class Connection {
-        private final Env env;
-        private final SqlConversation sql;
-
-        Connection(NodeId node) {
-            env = cluster.node(node).env();
-            sql = world.call(env, () -> engines.converse(cluster.node(node)));
-        }
-
-        void begin(boolean isInBlock) {
-            if (isInBlock) {
-                run("BEGIN");
-            }
-        }
-
-        /// All values, joined by spaces.
-        String run(String statement) {
-            return world.call(env, () -> text(statement));
-        }
-
-        QuorateException errorOf(String statement) {
-            return world.call(
-                    env, () -> assertThrows(QuorateException.class, () -> sql.execute(statement)));
-        }
-
-        /// Gives the values, or the SQLSTATE of an error.
-        Promise<String> start(String statement) {
-            Promise<String> result = new Promise<>();
-            env.tasks()
-                    .start(
-                            "client",
-                            () -> {
-                                try {
-                                    result.complete(text(statement));
-                                } catch (QuorateException error) {
-                                    result.complete(error.sqlState());
-                                }
-                            });
-            return result;
-        }
-
-        long roundTrips() {
-            return world.call(env, sql::roundTrips);
-        }
-
-        private String text(String statement) {
-            return sql.execute(statement).stream()
-                    .flatMap(Arrays::stream)
-                    .map(String::valueOf)
-                    .collect(Collectors.joining(" "));
-        }
+    private NodeClient connectTo(NodeId node) {
+        return new NodeClient(world, engines, cluster.node(node));
     }
 }
