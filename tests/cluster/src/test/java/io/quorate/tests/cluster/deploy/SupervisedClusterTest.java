@@ -108,7 +108,10 @@ final class SupervisedClusterTest {
         CompletableFuture<Boolean> balances =
                 CompletableFuture.supplyAsync(bank::run, Thread::startVirtualThread);
         try {
-            Await.until("the bank opens", () -> report.toString().contains("The bank opens"));
+            Await.until(
+                    "the bank opens",
+                    () -> report.toString().contains("The bank opens") || balances.isDone());
+            assertThat(balances).isNotDone();
             List<Change> changes = shuffled(List.of(Change.values()), random);
             for (Stop stop : shuffled(List.of(Stop.values()), random)) {
                 disturb(stop, changes.removeLast(), shuffled(NODES, random));
