@@ -23,6 +23,14 @@ record ReverseStream(Move move) {
             throw new IllegalStateException(
                     "--reverse needs a user of the source who may create subscriptions");
         }
+        move.from().execute("BEGIN");
+        SQLException refusal = move.from().attempt("SET LOCAL session_replication_role = replica");
+        move.from().execute("COMMIT");
+        if (refusal != null) {
+            throw new IllegalStateException(
+                    "--reverse needs a user of the source who may set session_replication_role, as `revert` does",
+                    refusal);
+        }
         List<String> triggers = move.from().column(TRIGGERS);
         if (!triggers.isEmpty()) {
             throw new IllegalStateException(

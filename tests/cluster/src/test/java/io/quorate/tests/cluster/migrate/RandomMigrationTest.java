@@ -68,13 +68,15 @@ final class RandomMigrationTest {
                     "SET synchronous_commit = off; UPDATE account SET n = 0 WHERE id = #",
                     "ALTER TABLE account ALTER n TYPE int USING n + #");
 
+    private static final String DROP_COLUMN = "ALTER TABLE account DROP IF EXISTS obsolete";
+
     /// These and the changes of roles can be repeated in a target whose copy already has them.
     private static final List<String> DEFINITIONS =
             List.of(
                     "CREATE TABLE IF NOT EXISTS log_# PARTITION OF log FOR VALUES IN (#)",
                     "DROP TABLE IF EXISTS log_old",
                     "ALTER TABLE account ADD IF NOT EXISTS c# int DEFAULT #",
-                    "ALTER TABLE account DROP IF EXISTS obsolete",
+                    DROP_COLUMN,
                     "ALTER TABLE account ALTER n SET DEFAULT #",
                     "CREATE OR REPLACE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT #'",
                     "CREATE INDEX IF NOT EXISTS i# ON account (n)",
@@ -258,8 +260,24 @@ final class RandomMigrationTest {
 
     private void repeatDefinitions() throws SQLException {
         history.add("the target repeats " + unrepeated);
+        boolean dropsColumn = unrepeated.removeIf(DROP_COLUMN::equals);
         while (!unrepeated.isEmpty()) {
             Sql.execute(target(), "SET ROLE postgres; " + unrepeated.remove());
+        }
+        if (dropsColumn) {
+            // The stream needs the column for its older changes.
+            long end =
+                    Sql.longs(source.url("shop"), "SELECT pg_current_wal_flush_lsn() - '0/0'")
+                            .getFirst();
+            Await.until(
+                    "the stream catches up",
+                    () ->
+                            Sql.longs(
+                                            target(),
+                                            "SELECT 1 FROM quorate_internal.subscriptions WHERE applied_lsn - '0/0'::pg_lsn < "
+                                                    + end)
+                                    .isEmpty());
+            Sql.execute(target(), DROP_COLUMN);
         }
     }
 
