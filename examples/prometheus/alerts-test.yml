@@ -125,3 +125,26 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{alertname="QuorateNodeNotReady", instance="n2"}', value: 1}
+
+  - name: nodes that keep crashing before they are ready
+    interval: 1m
+    input_series:
+      - {series: 'up{job="quorate", instance="n1"}', values: 1 0 1 0 1}
+      - {series: 'quorate_server_ready{job="quorate", instance="n1"}', values: 0 stale 0 stale 0}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="QuorateNoNodeReady"}', value: 1}
+
+  - name: the first upgraded node catches up while nodes without the gauge serve
+    interval: 1m
+    input_series:
+      - {series: 'up{job="quorate", instance="n1"}', values: 1x4}
+      - {series: 'up{job="quorate", instance="n2"}', values: 1x4}
+      - {series: 'up{job="quorate", instance="n3"}', values: 1x4}
+      - {series: 'quorate_server_ready{job="quorate", instance="n3"}', values: 0x4}
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []

@@ -38,8 +38,9 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} runs but is not ready"
           description: "Its /health/ready gives the reason."
+      # This also holds between the crashes of restarting nodes. A node of release 0.4.0 lacks the gauge, and counts as ready.
       - alert: QuorateNoNodeReady
-        expr: max by (job) (quorate_server_ready) == 0
+        expr: count by (job) (up{job="quorate"}) unless count by (job) (up{job="quorate"} == 1 unless on (job, instance) quorate_server_ready == 0)
         for: 1m
         labels: {severity: critical}
         annotations:
