@@ -29,6 +29,9 @@ final class CommitProbe {
     /// The longest wait of a caller while commits are known to be slow.
     private static final long SHORT_WAIT_NANOS = 500_000_000L;
 
+    /// For so long a failed probe counts as a known problem, unless another follows.
+    private static final long KNOWN_NANOS = 15_000_000_000L;
+
     private final Env env;
     private final TransactionManager transactions;
     private final ByteSlice key;
@@ -36,6 +39,9 @@ final class CommitProbe {
 
     /// Guarded by this object's monitor.
     private @Nullable Attempt last;
+
+    /// The last result of [#problem].
+    private volatile @Nullable Verdict reported;
 
     private record Attempt(
             long beganNanos, @Nullable String previousProblem, Promise<Verdict> verdict) {}
@@ -50,6 +56,23 @@ final class CommitProbe {
 
     /// Why the node cannot commit; null if it can. Waits at most two seconds.
     @Nullable String problem(ClusterHealth health) {
+        String problem = awaitProblem(health);
+        reported = new Verdict(env.clock().nanos(), problem);
+        return problem;
+    }
+
+    /// As [#problem], but only from the heartbeats and a recent probe. It starts none, and does not wait.
+    @Nullable String knownProblem(ClusterHealth health) {
+        if (new Diagnosis(health).lacksMajority()) {
+            return "the node reaches no majority";
+        }
+        Verdict verdict = reported;
+        return verdict != null && env.clock().nanos() - verdict.nanos() < KNOWN_NANOS
+                ? verdict.problem()
+                : null;
+    }
+
+    private @Nullable String awaitProblem(ClusterHealth health) {
         Attempt attempt = current();
         long timeoutNanos =
                 new Diagnosis(health).lacksMajority()

@@ -30,7 +30,7 @@ public final class MetricsPage {
     public Response render(@Nullable NodeMonitor node, String accept) {
         MetricSnapshots.Builder all = MetricSnapshots.builder();
         process().scrape().forEach(all::metricSnapshot);
-        all.metricSnapshot(readiness(node != null && node.whyNotReady() == null));
+        all.metricSnapshot(readiness(node != null && node.appearsReady()));
         if (node != null) {
             node.metrics().forEach(all::metricSnapshot);
         }

@@ -42,6 +42,11 @@ public final class NodeMonitor implements AutoCloseable {
     private final LoginThrottle logins;
     private volatile @Nullable CertificateWatch certificate;
 
+    private interface CommitCheck {
+        /// Why the node cannot commit; null if it can.
+        @Nullable String problem(ClusterHealth health);
+    }
+
     public NodeMonitor(
             Env env,
             QuorateSql sql,
@@ -99,6 +104,15 @@ public final class NodeMonitor implements AutoCloseable {
     /// Why the node is not ready; null if it accepts clients, can commit and has caught up, so that a service manager may stop the next one.
     /// Waits a few seconds at most.
     public @Nullable String whyNotReady() {
+        return whyNotReady(probe::problem);
+    }
+
+    /// Whether nothing is known that makes the node not ready. It neither commits nor waits.
+    boolean appearsReady() {
+        return whyNotReady(probe::knownProblem) == null;
+    }
+
+    private @Nullable String whyNotReady(CommitCheck commits) {
         if (isDraining.getAsBoolean()) {
             return "the node is draining";
         }
@@ -107,7 +121,7 @@ public final class NodeMonitor implements AutoCloseable {
                 .contains(env.node())) {
             return "the node's disk has stalled";
         }
-        String problem = whyNoCommits();
+        String problem = whyNoCommits(commits);
         if (problem == null) {
             return isCatchingUp.getAsBoolean() ? "the node's replicas have not caught up" : null;
         }
@@ -115,12 +129,12 @@ public final class NodeMonitor implements AutoCloseable {
         return causes.isEmpty() ? problem : problem + "; " + causes;
     }
 
-    private @Nullable String whyNoCommits() {
+    private @Nullable String whyNoCommits(CommitCheck commits) {
         if (sql.isClosedForRestore()) {
             return "a restore of this cluster is not finished";
         }
         return servesClients.getAsBoolean()
-                ? probe.problem(nodes.clusterHealth())
+                ? commits.problem(nodes.clusterHealth())
                 : "the node does not accept SQL clients";
     }
 
@@ -135,7 +149,9 @@ public final class NodeMonitor implements AutoCloseable {
     public Overview overview(int seconds) {
         // When a node fails, the probe and the calls below all wait for it, so they overlap.
         AtomicReference<@Nullable String> problem = new AtomicReference<>();
-        Task probing = env.tasks().start("overview-probe", () -> problem.set(whyNoCommits()));
+        Task probing =
+                env.tasks()
+                        .start("overview-probe", () -> problem.set(whyNoCommits(probe::problem)));
         List<NodeHealth> members =
                 nodes.health().stream()
                         .filter(health -> health.status().node().isMember())
