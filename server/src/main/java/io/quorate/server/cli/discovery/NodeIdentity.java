@@ -47,6 +47,9 @@ public final class NodeIdentity {
     /// So many nodes are asked for their map at a start.
     private static final int ASKED_MAX = 8;
 
+    /// Marks a directory whose node has been found running on another one.
+    private static final String REPLACED = "raft/replaced";
+
     private final Path data;
     private final Disk disk;
     private final Flags flags;
@@ -111,13 +114,33 @@ public final class NodeIdentity {
         return startEmpty();
     }
 
-    private Found restart(NodeId id, ClusterMap stored) {
+    private Found restart(NodeId id, ClusterMap stored) throws IOException {
         NodeDirectory directory = NodeDirectory.open(disk, id, stored);
+        checkNotReplaced(id);
         checkJoin(stored);
         ClusterMap newest = newestMap(id, stored);
-        checkAdmitted(id, newest);
+        checkAllowed(id, newest);
+        GuestCall.Result<ClusterMap> probe = probe(id, newest);
+        if (probe instanceof GuestCall.Answered<ClusterMap>(ClusterMap theirs)
+                && theirs.isReplicated()
+                && theirs.id() == stored.id()) {
+            // Throws if the other process has meanwhile opened this same directory.
+            checkWritable();
+            // A service manager repeats this start, which would succeed at the other's next stop.
+            disk.open(REPLACED).close();
+            disk.syncDirectory("raft");
+        }
+        checkNotRunning(id, newest, probe);
         directory.learn(newest);
         return new Found(record(id, newest), directory);
+    }
+
+    private void checkNotReplaced(NodeId id) throws IOException {
+        if (disk.exists(REPLACED)) {
+            throw new IllegalStateException(
+                    "%s is out of date, because node %d has since run on another directory; to go back to this copy regardless, stop the other for good and delete %s"
+                            .formatted(data, id.value(), data.resolve(REPLACED)));
+        }
     }
 
     /// Refuses a `--join` that leads only to another cluster. One that names a known node is right, whatever runs there now.
@@ -324,22 +347,38 @@ public final class NodeIdentity {
                 .orElse(known);
     }
 
-    /// This process does not listen yet, so whatever answers under its id is another one.
     private void checkAdmitted(NodeId id, ClusterMap map) {
+        checkAllowed(id, map);
+        checkNotRunning(id, map, probe(id, map));
+    }
+
+    private static void checkAllowed(NodeId id, ClusterMap map) {
         QuorateException refusal = map.migrated().refusal(id, VersionRange.SUPPORTED);
         if (refusal != null) {
             throw refusal;
         }
+    }
+
+    /// Calls the node at its registered address. This process does not listen yet, so whatever answers is another one.
+    private GuestCall.Result<ClusterMap> probe(NodeId id, ClusterMap map) {
+        String address = addressOf(id, map);
+        return address.isEmpty()
+                ? new GuestCall.Unreachable<>("it has no address")
+                : guest.ask(Addresses.parse(address), id, JoinService.DESCRIBE, true);
+    }
+
+    /// Empty if the map has none.
+    private static String addressOf(NodeId id, ClusterMap map) {
         NodeRecord recorded = map.nodes().get(id);
-        if (recorded == null || recorded.address().isEmpty()) {
-            return;
-        }
-        GuestCall.Result<ClusterMap> probe =
-                guest.ask(Addresses.parse(recorded.address()), id, JoinService.DESCRIBE, true);
+        return recorded == null ? "" : recorded.address();
+    }
+
+    private static void checkNotRunning(
+            NodeId id, ClusterMap map, GuestCall.Result<ClusterMap> probe) {
         if (probe instanceof GuestCall.Answered || probe instanceof GuestCall.NotReady) {
             throw new IllegalStateException(
                     "node %d is already running at %s; stop it first, or add a new node with an empty data directory and --join, without --id"
-                            .formatted(id.value(), recorded.address()));
+                            .formatted(id.value(), addressOf(id, map)));
         }
     }
 

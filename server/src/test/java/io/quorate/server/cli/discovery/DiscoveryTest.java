@@ -112,6 +112,22 @@ final class DiscoveryTest {
     }
 
     @Test
+    void aReplacedNodeDoesNotTakeItsNumberBack() throws SQLException {
+        bootstrapWithPeers();
+        machines.stop(3);
+        machines.startWithPeers(4, 3);
+        machines.awaitReady(4);
+        join(3);
+        assertThatThrownBy(() -> machines.node(3)).hasMessageContaining("already running");
+
+        machines.stop(3, 4);
+        join(3);
+        assertThatThrownBy(() -> machines.node(3)).hasMessageContaining("is out of date");
+        join(4);
+        assertServes(4);
+    }
+
+    @Test
     void bothSidesNameTwoClusters() throws IOException, SQLException {
         bootstrapWithPeers();
         machines.stop(1, 2, 3);
