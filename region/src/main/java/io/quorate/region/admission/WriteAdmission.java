@@ -78,7 +78,6 @@ public final class WriteAdmission {
 
     /// Called every [#ROUND_NANOS].
     public void round(Supplier<List<NodeId>> nodes) {
-
         backlogs.announce(nodes);
     }
 

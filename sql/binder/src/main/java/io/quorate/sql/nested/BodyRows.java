@@ -11,7 +11,7 @@ public interface BodyRows extends AutoCloseable {
     /// Null after the last.
     @Nullable Object @Nullable [] next();
 
-    /// Whether reading rows early changes nothing: it locks no row, runs no volatile routine and moves no cursor. An error that
+    /// Whether reading rows early changes nothing: it locks no row, calls no volatile function and moves no cursor. An error that
     /// [#next] has thrown is thrown again by its next call.
     boolean canReadAhead();
 

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The elements or slices that FOREACH visits.
 final class ArrayParts {
-
     private final SqlArray array;
     private final SqlType partType;
     private final int[] lengths;

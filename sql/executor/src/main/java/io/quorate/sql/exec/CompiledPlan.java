@@ -122,6 +122,11 @@ public final class CompiledPlan {
         return mayRunVolatileRoutine;
     }
 
+    /// Whether computing rows before they are needed changes neither them nor anything else.
+    public boolean canReadAhead() {
+        return !physical.writes() && !mayRunVolatileRoutine && !evaluators.dependsOnTiming();
+    }
+
     /// See [PhysicalPlan#tablesWithVersions].
     public List<TableDescriptor> tablesWithVersions() {
         return tablesWithVersions;

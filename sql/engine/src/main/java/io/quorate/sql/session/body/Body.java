@@ -636,9 +636,7 @@ final class Body implements BodyRunner {
                             (rowsMax, sink) ->
                                     portal.execute(rowsMax, sink)
                                             instanceof Portal.Outcome.Suspended,
-                            portal instanceof RowPortal planned
-                                    && !planned.plan().physical().writes()
-                                    && !planned.plan().mayRunVolatileRoutine(),
+                            portal instanceof RowPortal planned && planned.plan().canReadAhead(),
                             bodies.workspaces(),
                             closed -> {
                                 loops.remove(closed);

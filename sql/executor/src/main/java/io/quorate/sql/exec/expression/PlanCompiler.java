@@ -66,6 +66,7 @@ public final class PlanCompiler {
 
     private boolean changesSettings;
     private boolean callsVolatileRoutine;
+    private boolean hasVolatileExpression;
 
     private PlanCompiler() {}
 
@@ -89,6 +90,7 @@ public final class PlanCompiler {
                 compiler.compiled,
                 compiler.changesSettings ? new Batching() : compiler.batching,
                 compiler.callsVolatileRoutine,
+                compiler.dependsOnTiming(),
                 compiler.rowByRow.isEmpty() ? Set.of() : compiler.rowByRow);
     }
 
@@ -98,14 +100,26 @@ public final class PlanCompiler {
         compiler.generated(conversion.generated());
         compiler.checks(conversion.checks());
         return new Evaluators(
-                compiler.compiled, compiler.batching, compiler.callsVolatileRoutine, Set.of());
+                compiler.compiled,
+                compiler.batching,
+                compiler.callsVolatileRoutine,
+                compiler.dependsOnTiming(),
+                Set.of());
     }
 
     public static Evaluators compileGenerated(List<PlanNode.GeneratedColumn> columns) {
         PlanCompiler compiler = new PlanCompiler();
         compiler.generated(columns);
         return new Evaluators(
-                compiler.compiled, compiler.batching, compiler.callsVolatileRoutine, Set.of());
+                compiler.compiled,
+                compiler.batching,
+                compiler.callsVolatileRoutine,
+                compiler.dependsOnTiming(),
+                Set.of());
+    }
+
+    private boolean dependsOnTiming() {
+        return hasVolatileExpression || usesSessionState;
     }
 
     private void node(PlanNode node) {
@@ -357,6 +371,7 @@ public final class PlanCompiler {
         }
         if (Exprs.hasSideEffects(scalar.expr())) {
             effects++;
+            hasVolatileExpression |= Exprs.isVolatile(scalar.expr());
             if (Exprs.callsRoutine(scalar.expr())) {
                 callsVolatileRoutine = true;
                 routineCalls++;

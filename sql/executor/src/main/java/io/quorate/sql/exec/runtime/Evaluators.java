@@ -11,6 +11,7 @@ public final class Evaluators {
     private final IdentityHashMap<Scalar, Evaluator> compiled;
     private final Batching batching;
     private final boolean callsVolatileRoutine;
+    private final boolean dependsOnTiming;
     private final Set<PlanNode> rowByRow;
 
     /// @param compiled must not be changed afterwards, nor `batching`
@@ -18,7 +19,9 @@ public final class Evaluators {
             IdentityHashMap<Scalar, Evaluator> compiled,
             Batching batching,
             boolean callsVolatileRoutine,
+            boolean dependsOnTiming,
             Set<PlanNode> rowByRow) {
+        this.dependsOnTiming = dependsOnTiming;
         this.rowByRow = rowByRow;
         this.callsVolatileRoutine = callsVolatileRoutine;
         this.batching = batching;
@@ -27,6 +30,11 @@ public final class Evaluators {
 
     public boolean callsVolatileRoutine() {
         return callsVolatileRoutine;
+    }
+
+    /// Whether it matters when rows are computed: an expression is volatile, or reads a sequence or a setting.
+    public boolean dependsOnTiming() {
+        return dependsOnTiming;
     }
 
     /// See [Run#goesRowByRow].

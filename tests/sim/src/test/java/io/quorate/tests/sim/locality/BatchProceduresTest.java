@@ -154,6 +154,30 @@ class BatchProceduresTest {
         assertThat(counter(SENT)).isGreaterThan(sent);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    nextval('numbers') > 0        | lastval()
+                    pg_try_advisory_xact_lock(id) | count(*) FROM pg_locks WHERE locktype = 'advisory'
+                    """)
+    void aQueryWithSideEffectsIsNotReadAhead(String condition, String effects) {
+        String call =
+                define(
+                        """
+                        FOR i IN SELECT id FROM generate_series(1, 300) id WHERE %s LOOP
+                          $bump EXIT WHEN i = 5; IF i = 9 THEN COMMIT; END IF;
+                        END LOOP;
+                        total := (SELECT %s);
+                        """
+                                .formatted(condition, effects));
+        String local = owner.run(call);
+        reset();
+
+        assertThat(client.run(call)).isEqualTo(local);
+    }
+
     private List<Object> outcomeOf(String call, NodeClient caller) {
         Object result =
                 world.call(
