@@ -102,10 +102,10 @@ final class Sweeper {
             } finally {
                 context.installs().endPage();
             }
-            env.tasks()
-                    .sleepNanos(
-                            (isClean ? CLEAN_REST_SHARE : REST_SHARE)
-                                    * (env.clock().nanos() - began));
+            long restNanos =
+                    (isClean ? CLEAN_REST_SHARE : REST_SHARE) * (env.clock().nanos() - began);
+            // A page takes no simulated time, but other work must run between pages there too.
+            env.tasks().sleepNanos(from == null ? restNanos : Math.max(1, restNanos));
         }
         swept.markIn(context.engine());
         ChangeIndex.trim(context.engine(), machine.descriptor().id(), until);
