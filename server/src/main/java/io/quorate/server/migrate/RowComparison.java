@@ -115,7 +115,8 @@ final class RowComparison {
         }
     }
 
-    /// Compares while the source is locked. A table that is not streamed completely, or is named, is copied again if it differs.
+    /// Compares while the source is locked. A table that is not streamed completely, or is named, is read in full, and copied again
+    /// if it differs.
     ///
     /// @param isCopied whether a table may be copied
     void whileLocked(SourceLock lock, Predicate<SourceTable> isCopied)
@@ -129,21 +130,16 @@ final class RowComparison {
                 report(table, "is accepted, and NOT compared");
                 continue;
             }
-            Outcome outcome = compare(table, sides.source(), sides.target(), Set.of());
+            Outcome outcome =
+                    isCopied.test(table)
+                            ? compareAll(table)
+                            : compare(table, sides.source(), sides.target(), Set.of());
             boolean mayDiffer =
                     !outcome.result.isEqual()
                             || !table.columns().containsAll(table.writtenColumns());
             if (mayDiffer && isCopied.test(table)) {
                 replaceRows(table);
-                outcome =
-                        new Outcome(
-                                new TableComparison(
-                                                sides.tasks(),
-                                                sides.source(),
-                                                sides.target(),
-                                                table)
-                                        .of(""),
-                                true);
+                outcome = compareAll(table);
             }
             report(table, outcome);
             if (outcome.isFull) {
@@ -239,6 +235,12 @@ final class RowComparison {
         return new Outcome(
                 comparison.ofKeys(keys.stream().filter(key -> !excluded.contains(key)).toList()),
                 false);
+    }
+
+    private Outcome compareAll(SourceTable table) throws SQLException, InterruptedException {
+        return new Outcome(
+                new TableComparison(sides.tasks(), sides.source(), sides.target(), table).of(""),
+                true);
     }
 
     /// Returns whether the table is equal.

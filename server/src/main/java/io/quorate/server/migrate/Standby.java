@@ -47,7 +47,9 @@ public final class Standby {
     static LastStatements record(Move move) throws SQLException, IOException, InterruptedException {
         // It is read first, so that a change during the comparison shows later.
         SchemaOutline outline = new SchemaOutline();
-        move.from().rows(SchemaOutline.QUERY).forEach(row -> outline.add(row.get(0), row.get(1)));
+        move.from()
+                .rows(SchemaOutline.query(SqlClient.literal(move.state().name())))
+                .forEach(row -> outline.add(row.get(0), row.get(1)));
         LastStatements last =
                 LastStatements.of(Definitions.strict(move).requireEqual(), move.forward());
         Set<String> unstreamed = new TreeSet<>(incompleteTables(move.from()));

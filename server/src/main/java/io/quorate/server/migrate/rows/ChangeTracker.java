@@ -30,6 +30,16 @@ public final class ChangeTracker {
     private static final String MEMBERS =
             "SELECT prrelid, concat_ws(' ', r.oid, pubinsert, pubupdate, pubdelete, pubtruncate) FROM pg_publication p JOIN pg_publication_rel r ON prpubid = p.oid WHERE pubname = ?";
 
+    /// The last transactions that altered each member's publication, name and schema in PostgreSQL. The stream identifies tables by
+    /// name, so an alteration that was undone may still have lost changes. A table's row type is renamed with it.
+    private static final String ALTERATIONS =
+            """
+            SELECT prrelid, concat_ws(' ', r.oid, p.xmin, t.xmin, n.xmin)
+            FROM pg_publication p JOIN pg_publication_rel r ON prpubid = p.oid JOIN pg_type t ON typrelid = prrelid
+                JOIN pg_namespace n ON n.oid = typnamespace
+            WHERE pubname = ?
+            """;
+
     /// A trigger that fires in the subscription could discard a change unseen.
     private static final String COPIES =
             """
@@ -102,7 +112,8 @@ public final class ChangeTracker {
     public Map<String, String> signatures(SqlClient source, List<SourceTable> tables)
             throws SQLException {
         Map<String, SourceTable> counterparts = SourceTable.bySqlName(target);
-        Map<String, String> published = source.pairs(MEMBERS, subscription);
+        Map<String, String> published =
+                source.pairs(source.isQuorate() ? MEMBERS : ALTERATIONS, subscription);
         Map<String, String> tracked = target.pairs(MEMBERS, name);
         Map<String, String> copies = target.pairs(COPIES, subscription);
         String types = Checksum.of(source.column(TYPES)) + Checksum.of(target.column(TYPES));

@@ -81,7 +81,8 @@ final class PublisherWatch {
             PublisherCommands source = new PublisherCommands(publisher);
             List<String> found = unsubscribedTables(source);
             if (outline != null) {
-                found.addAll(source.outline().changesSince(outline));
+                // A standby's publication has the name of its subscription.
+                found.addAll(source.outline(attempt.subscription().name()).changesSince(outline));
             }
             lastFound = found.stream().limit(FINDINGS_MAX).toList();
             unfollowed = lastFound;

@@ -13,8 +13,7 @@ import java.util.zip.CRC32C;
 /// A hash for each relation, routine, type, schema and role of a database. A standby compares the outlines of its primary at two
 /// times, to find the changes that the stream does not carry.
 public final class SchemaOutline {
-    /// Each row has an object and a part of its definition. The text depends on `search_path` and on the formats of values.
-    public static final String QUERY =
+    private static final String DEFINITIONS =
             """
             WITH n AS (SELECT * FROM pg_namespace WHERE nspname !~ '^pg_' AND nspname NOT IN ('information_schema', 'quorate_internal')),
             r AS (SELECT c.*, format('%I.%I', nspname, relname) AS name FROM pg_class c JOIN n ON n.oid = relnamespace WHERE relkind NOT IN ('i', 'I')),
@@ -45,12 +44,25 @@ public final class SchemaOutline {
             UNION ALL SELECT 'role ' || defaclrole::regrole, concat_ws(' ', defaclnamespace, defaclobjtype, defaclacl) FROM pg_default_acl
             """;
 
+    private static final String MEMBERS =
+            """
+            UNION ALL SELECT name, concat_ws(' ', pubname, pubinsert, pubupdate, pubdelete, pubtruncate)
+                FROM r JOIN pg_publication_rel ON prrelid = r.oid JOIN pg_publication p ON p.oid = prpubid WHERE pubname =
+            """;
+
     /// Replaces the hash of a table's definition.
     private static final String UNSTREAMED = "%x:unstreamed";
 
     private final Map<String, Integer> definitions = new TreeMap<>();
 
-    /// Takes a row of [#QUERY], in any order.
+    /// Each row has an object and a part of its definition. The text depends on `search_path` and on the formats of values.
+    ///
+    /// @param publication the standby's, as an SQL literal. A table that leaves it counts as changed
+    public static String query(String publication) {
+        return DEFINITIONS + MEMBERS + publication;
+    }
+
+    /// Takes a row of [#query], in any order.
     public void add(String object, String part) {
         definitions.merge(object, hash(part), Integer::sum);
     }

@@ -216,12 +216,12 @@ public record PublisherCommands(Publisher publisher) {
     }
 
     /// Changes the connection's formats to those of `quorate standby`.
-    public SchemaOutline outline() {
+    public SchemaOutline outline(String publication) {
         publisher.query("SET TimeZone = 'UTC'");
         publisher.query("SET bytea_output = hex");
         SchemaOutline outline = new SchemaOutline();
         publisher
-                .query(SchemaOutline.QUERY)
+                .query(SchemaOutline.query(Identifiers.literal(publication)))
                 .forEach(row ->
                         outline.add(text(row, 0), Objects.requireNonNullElse(row.get(1), "")));
         return outline;

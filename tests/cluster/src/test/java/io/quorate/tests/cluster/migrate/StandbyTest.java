@@ -101,6 +101,10 @@ final class StandbyTest {
             Sql.execute(
                     from,
                     "INSERT INTO sale (day) VALUES (1); SELECT setval('ticket', 41), lo_put(7, 0, 'newer')");
+            Sql.execute(
+                    from,
+                    "DO $$ BEGIN EXECUTE (SELECT format('ALTER PUBLICATION %s DROP TABLE keyless', min(pubname::text)) FROM pg_publication); END $$");
+            awaitUnfollowed("public.keyless has changed");
             String unstreamed =
                     "CREATE TABLE derived (n int, m int GENERATED ALWAYS AS (n) STORED)";
             Sql.execute(from, unstreamed);

@@ -255,6 +255,31 @@ final class VerifyTest {
     }
 
     @Test
+    void anAlterationThatWasUndoneVoidsTheResult() throws Exception {
+        create(
+                "undone",
+                "CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (LIKE a INCLUDING ALL); CREATE TABLE c (LIKE a INCLUDING ALL)");
+        migration().start();
+        verify();
+        String swap =
+                "ALTER TABLE a RENAME TO x; ALTER TABLE b RENAME TO a; ALTER TABLE x RENAME TO b;";
+        write(swap + "INSERT INTO b VALUES (1);" + swap);
+        assertThatThrownBy(() -> migration().finish(false, Set.of("public.b", "public.c"), null))
+                .hasMessageContaining("differ: public.a\n");
+        assertThat(printed)
+                .as("a table to copy again is read in full")
+                .contains("public.c is equal, 0 rows");
+
+        String publish =
+                "DO $$ BEGIN EXECUTE (SELECT 'ALTER PUBLICATION ' || min(pubname) || ' SET (publish = ''%s'')' FROM pg_publication); END $$";
+        write(publish.formatted("update"));
+        write("INSERT INTO c VALUES (1)");
+        write(publish.formatted("insert, update, delete, truncate"));
+        assertThatThrownBy(this::verify).hasMessageContaining("differ: public.a, public.c\n");
+        migration().detach();
+    }
+
+    @Test
     void aStalledCopyGivesWayToDdl() throws Exception {
         create("stalled", "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)");
         assertThatThrownBy(migration("Creating the subscription", Assertions::fail)::start)
