@@ -249,6 +249,8 @@ final class Replication {
         // commit record after the position, so that the stream gets there.
         String position = source.value("SELECT pg_current_wal_insert_lsn(), txid_current()");
         String query = target.isQuorate() ? QUORATE_STATUS : POSTGRES_STATUS;
+        // Quorate's positions are timestamps.
+        boolean countsBytes = !source.isQuorate();
         String reported = "";
         long bytesBehind = Long.MAX_VALUE;
         int stuckPolls = 0;
@@ -276,7 +278,7 @@ final class Replication {
             boolean isCopied = status.tablesReady == status.tables;
             if (!line.equals(reported) || poll % POLLS_PER_REPORT == 0) {
                 out.accept(
-                        isCopied
+                        isCopied && countsBytes
                                 ? "%s, %,d bytes of WAL to apply"
                                         .formatted(line, status.bytesBehind)
                                 : line);

@@ -128,7 +128,9 @@ final class SourceLock implements AutoCloseable {
             } else if (hasLock || holder.exists("SELECT 1 FROM pg_largeobject_metadata")) {
                 sides.out()
                         .accept(
-                                "WARNING: the source's user may not lock "
+                                (hasLock
+                                                ? "WARNING: the source's user may not lock "
+                                                : "WARNING: Quorate cannot lock ")
                                         + name
                                         + ", so a last write to it could be missed");
             }

@@ -112,7 +112,9 @@ final class StandbyTest {
             run(0, "standby", "create");
             await(
                     "quorate_internal.subscriptions WHERE state = 'incomplete' AND unfollowed = 'public.derived is not streamed completely'");
-            run(0, "standby", "promote");
+            assertThat(run(0, "standby", "promote"))
+                    .contains("Quorate cannot lock pg_largeobject")
+                    .doesNotContain("bytes of WAL");
             assertThat(
                             Sql.longs(
                                     to,
