@@ -50,12 +50,12 @@ public final class Initializer {
                     nodes.stream().filter(node -> !maps.containsKey(node)).toList();
             List<String> missing = send(waiting, false);
             if (missing.isEmpty()) {
-                hasBegun = true;
+                hasBegun |= !waiting.isEmpty();
                 missing = send(waiting, true);
             }
             if (System.nanoTime() - beganNanos > timeout.toNanos()) {
                 throw new IllegalStateException(
-                        hasBegun
+                        hasBegun || missing.isEmpty()
                                 ? "the bootstrap has begun, but not finished; check that the nodes reach each other, and repeat the command"
                                 : "nothing was done, because a node that does not answer may hold data: "
                                         + String.join("; ", missing));
