@@ -15,6 +15,16 @@ enum Difference {
     /// In any mode, so may the second writer of a large object, which gets an internal error in PostgreSQL.
     SERIALIZATION_FAILURE {
         @Override
+        History removePart(History history) {
+            return history.replace(
+                    event ->
+                            event.step().kind() == Kind.BOUNDARY
+                                    && event.failedWith("40001")
+                                    && mayFailToSerialize(history, event),
+                    Difference::forcedFailure);
+        }
+
+        @Override
         History remove(History history, Oracle oracle) {
             return history.replace(
                     event -> event.failedWith("40001") && mayFailToSerialize(history, event),
