@@ -53,9 +53,9 @@ final class Interpreter {
             remote = new RemoteParts(activation, reports, sender);
         }
         try {
-            boolean hasReturned =
-                    offer(activation.function().program().block()) instanceof Command.Return;
-            return results.finish(hasReturned);
+            Command.Block body = activation.function().program().block();
+            Command last = remote == null ? block(body) : offer(body);
+            return results.finish(last instanceof Command.Return);
         } catch (QuorateException error) {
             throw reports.located(error);
         }
@@ -88,7 +88,8 @@ final class Interpreter {
         return activation.function().outline();
     }
 
-    /// Runs a command, on another node if that is better.
+    /// Runs a command, on another node if that is better. Local calls bypass this method, because each stack frame
+    /// lowers the depth that a recursion can reach.
     private @Nullable Command offer(Command command) {
         if (leavesAtStop && outline().isStop(command)) {
             return command;
@@ -113,7 +114,8 @@ final class Interpreter {
     private @Nullable Command run(List<Command> commands) {
         long enclosing = activation.operandBytes();
         for (int i = 0; i < commands.size(); i++) {
-            Command leaving = offer(commands.get(i));
+            Command command = commands.get(i);
+            Command leaving = remote == null && !leavesAtStop ? run(command) : offer(command);
             activation.releaseOperands(enclosing);
             if (leaving != null) {
                 return leaving;
@@ -122,42 +124,36 @@ final class Interpreter {
         return null;
     }
 
+    /// Commands that nest or leave are dispatched here, because a large type switch has a large stack frame.
     private @Nullable Command run(Command command) {
         activation.reach(command);
+        if (command instanceof Command.Choice choice) {
+            return choose(choice);
+        }
+        if (command instanceof Command.Block block) {
+            return block(block);
+        }
+        if (command instanceof Command.Repeated loop) {
+            return loop(loop);
+        }
+        if (command instanceof Command.Jump jump) {
+            return jump.condition() == null || activation.holds(jump.condition()) ? jump : null;
+        }
+        if (command instanceof Command.Return returning) {
+            results.take(returning);
+            return returning.isNext() ? null : returning;
+        }
+        runSimple(command);
+        return null;
+    }
+
+    private void runSimple(Command command) {
         switch (command) {
             case Command.Assign assign -> {
                 Object value = activation.evaluate(assign.value());
                 activation.assign(assign.target(), value, activation.lastType());
             }
-            case Command.Choice choice -> {
-                return choose(choice);
-            }
-            case Command.Jump jump -> {
-                return jump.condition() == null || activation.holds(jump.condition()) ? jump : null;
-            }
-            case Command.Return returning -> {
-                results.take(returning);
-                return returning.isNext() ? null : returning;
-            }
             case Command.Run run -> queries.run(run);
-            case Command.Block block -> {
-                return block(block);
-            }
-            case Command.Loop loop -> {
-                return repeat(new Rounds(loop, List.of(), () -> NO_VALUES));
-            }
-            case Command.ForRange loop -> {
-                return forRange(loop);
-            }
-            case Command.ForRows loop -> {
-                return forRows(loop);
-            }
-            case Command.ForCursor loop -> {
-                return forCursor(loop);
-            }
-            case Command.ForEach loop -> {
-                return forEach(loop);
-            }
             case Command.ReturnQuery query -> queries.returnQuery(query, results);
             case Command.Perform perform -> queries.perform(perform);
             case Command.Execute execute -> queries.execute(execute);
@@ -168,8 +164,8 @@ final class Interpreter {
             case Command.Assert check -> reports.check(check);
             case Command.Diagnostics diagnostics -> reports.diagnose(diagnostics);
             case Command.EndTransaction end -> runner.endTransaction(end.commits(), end.chains());
+            default -> throw Check.unreachable("a simple command neither nests nor leaves");
         }
-        return null;
     }
 
     // Blocks.
@@ -182,14 +178,19 @@ final class Interpreter {
             initialize(declaration);
             activation.releaseOperands(enclosing);
         }
-        if (block.handlers() == null) {
-            return leave(block.label(), run(block.body()));
-        }
-        // The gateway cannot resume inside a subtransaction or its handler.
+        return leave(
+                block.label(),
+                block.handlers() == null
+                        ? run(block.body())
+                        : guardedWithoutStops(block, block.handlers()));
+    }
+
+    /// The gateway cannot resume inside a subtransaction or its handler.
+    private @Nullable Command guardedWithoutStops(Command.Block block, Command.Handlers handlers) {
         boolean leftAtStop = leavesAtStop;
         leavesAtStop = false;
         try {
-            return leave(block.label(), guarded(block, block.handlers()));
+            return guarded(block, handlers);
         } finally {
             leavesAtStop = leftAtStop;
         }
@@ -263,6 +264,16 @@ final class Interpreter {
     }
 
     // Loops.
+
+    private @Nullable Command loop(Command.Repeated command) {
+        return switch (command) {
+            case Command.Loop loop -> repeat(new Rounds(loop, List.of(), () -> NO_VALUES));
+            case Command.ForRange loop -> forRange(loop);
+            case Command.ForRows loop -> forRows(loop);
+            case Command.ForCursor loop -> forCursor(loop);
+            case Command.ForEach loop -> forEach(loop);
+        };
+    }
 
     private @Nullable Command repeat(Rounds rounds) {
         Command.Repeated loop = rounds.loop();
