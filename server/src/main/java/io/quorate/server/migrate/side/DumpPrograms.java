@@ -31,8 +31,8 @@ public record DumpPrograms(@Nullable Path directory) {
     Dump run(String program, ConnectionString server, List<String> arguments)
             throws IOException, InterruptedException {
         Map<String, String> options = new TreeMap<>(server.options());
-        options.merge(
-                "options", " -c standard_conforming_strings=on -c TimeZone=UTC", String::concat);
+        String settings = options.getOrDefault("options", "");
+        options.remove("options");
         options.put("application_name", SqlClient.APPLICATION);
         ProcessBuilder builder =
                 new ProcessBuilder(
@@ -45,6 +45,8 @@ public record DumpPrograms(@Nullable Path directory) {
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith("PG"));
         environment.put("PGPASSWORD", options.getOrDefault("password", ""));
+        environment.put(
+                "PGOPTIONS", settings + " -c standard_conforming_strings=on -c TimeZone=UTC");
         Path errors = Files.createTempFile("quorate-migrate", ".log");
         Path service = Files.createTempFile("quorate-migrate", ".conf");
         // With a pipe, a frozen command would stall the program while that holds its locks.
