@@ -56,6 +56,7 @@ configure_jvm() {
   fi
   jvm=("$runtime/bin/java" -Xss8m -XX:+ExitOnOutOfMemoryError
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
+    --add-exports=java.base/jdk.internal.module=ALL-UNNAMED # the Vector API is loaded on demand
     --add-opens=java.base/java.lang=ALL-UNNAMED) # the server and the simulator schedule virtual threads themselves
 
   # A session's loop is compiled early: a virtual thread with an interpreted frame is slow to park and resume. Netty's

@@ -28,6 +28,7 @@ import io.quorate.sql.parse.ast.TableExpression.TableReference;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,8 +127,7 @@ public final class BoundSqlWriter {
         return switch (node) {
             case Expression.ColumnReference column when !inQuery ->
                     new Expression.ColumnReference(List.of(column.last()), 0);
-            case TypeName type when oid != null ->
-                    new TypeName(BoundSql.name(oid), List.of(), type.arrayBounds(), null, false, 0);
+            case TypeName type when oid != null -> typeById(type, oid);
             case Expression.Accessor.Field field when id != null ->
                     new Expression.Accessor.Field(id.text(), 0);
             case Compound.Row row when rowType != null -> composite(row, rowType);
@@ -167,6 +167,13 @@ public final class BoundSqlWriter {
         };
     }
 
+    /// Replaces the name of a user's or extension's type with its oid.
+    static TypeName typeById(TypeName type, long oid) {
+        List<Expression> modifiers =
+                ExtensionTypes.takesModifier(oid) ? type.modifiers() : List.of();
+        return new TypeName(BoundSql.name(oid), modifiers, type.arrayBounds(), null, false, 0);
+    }
+
     /// Without the schema of an extension, which may be renamed.
     private static OperatorName operator(OperatorName name, @Nullable Expr bound) {
         Callee callee =
@@ -196,7 +203,7 @@ public final class BoundSqlWriter {
     /// That schema may be renamed.
     private static Expression.FunctionCall withoutExtensionSchema(Expression.FunctionCall call) {
         return AvailableExtension.neededBy(call.name().parts()) == null
-                        && !AvailableExtension.isCitextOverload(call.name().parts())
+                        && AvailableExtension.overloading(call.name().parts()) == null
                 ? call
                 : renamed(call, new QualifiedName(List.of(call.name().last()), 0));
     }

@@ -30,6 +30,7 @@ import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -142,8 +143,17 @@ public final class Deparser {
                     Parser.parseType(type.format().replaceFirst("^bit(?=$|\\[)", "\"bit\"")));
         }
         TypeDescriptor element = schema.typeOfElements(type.oid());
-        return userType(
-                element == null ? type.oid() : element.oid(), element != null, schema, searchPath);
+        long oid = element == null ? type.oid() : element.oid();
+        TypeName name = userType(oid, element != null, schema, searchPath);
+        return ExtensionTypes.takesModifier(oid) && type.typmod() >= 0
+                ? withModifiers(
+                        name,
+                        List.of(new Expression.NumberLiteral(Integer.toString(type.typmod()), 0)))
+                : name;
+    }
+
+    private static TypeName withModifiers(TypeName type, List<Expression> modifiers) {
+        return new TypeName(type.name(), modifiers, type.arrayBounds(), null, false, 0);
     }
 
     /// A user's type or domain, or an array of it, likewise.
@@ -214,7 +224,9 @@ public final class Deparser {
                         : CollationNames.shown(collation, schema, searchPath);
             }
             case TypeName type when BoundSql.id(type.name()) >= 0 ->
-                    userType(BoundSql.id(type.name()), type.isArray(), schema, searchPath);
+                    withModifiers(
+                            userType(BoundSql.id(type.name()), type.isArray(), schema, searchPath),
+                            type.modifiers());
             // In a row, t.* would be expanded.
             case Compound.Row row ->
                     Trees.mapChildren(
@@ -317,8 +329,7 @@ public final class Deparser {
             return operand;
         }
         if (oid >= 0) {
-            return new Expression.Cast(
-                    operand, userType(oid, cast.type().isArray(), schema, searchPath), 0);
+            return new Expression.Cast(operand, (TypeName) rewritten(cast.type()), 0);
         }
         return value == null
                 ? new Expression.Cast(

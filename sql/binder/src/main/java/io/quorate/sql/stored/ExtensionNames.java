@@ -20,8 +20,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Qualifies calls whose extension bound SQL does not name, for a reader whose search path lacks its schema, as that of
-/// `pg_dump` does: the operators and functions of `citext`, and those of `hstore` and `ltree` in IN and BETWEEN. PostgreSQL would otherwise
-/// compare `citext` as `text`, with case, and find no operator for `hstore`.
+/// `pg_dump` does: the operators and functions of `citext`, the aggregates of `vector`, and all operators in IN and BETWEEN.
+/// PostgreSQL would otherwise compare `citext` as `text`, with case, and find no operator for `hstore`.
 final class ExtensionNames {
     /// The oids of the functions, operators and aggregates of `citext` follow that of its array type, up to this one.
     private static final int LAST_OID = 13_799;
@@ -96,9 +96,14 @@ final class ExtensionNames {
                 && isHalfOfBetween(binary, ExtensionTypes.LTREE)) {
             return schema.type(ExtensionTypes.LTREE.oid());
         }
+        if (callsVector(stored, ExtensionTypes.VECTOR)
+                || callsVector(stored, ExtensionTypes.HALFVEC)) {
+            return schema.type(ExtensionTypes.VECTOR.oid());
+        }
         return switch (comparison == null ? null : AvailableExtension.owning(comparison.oid())) {
             case HSTORE -> schema.type(ExtensionTypes.HSTORE.oid());
             case LTREE -> schema.type(ExtensionTypes.LTREE.oid());
+            case VECTOR -> schema.type(ExtensionTypes.VECTOR.oid());
             case null, default -> null;
         };
     }
@@ -129,6 +134,17 @@ final class ExtensionNames {
             case null, default ->
                     stored instanceof BinaryOperator binary
                             && isHalfOfBetween(binary, SqlType.CITEXT);
+        };
+    }
+
+    private boolean callsVector(Node stored, SqlType type) {
+        return switch (stored) {
+            case FunctionCall call ->
+                    AvailableExtension.VECTOR_OVERLOADS.contains(call.name().last())
+                            && call.arguments().size() == 1
+                            && hasType(call.arguments().getFirst().value(), type);
+            case BinaryOperator binary -> isHalfOfBetween(binary, type);
+            default -> false;
         };
     }
 

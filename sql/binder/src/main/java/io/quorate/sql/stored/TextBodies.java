@@ -115,8 +115,7 @@ public final class TextBodies {
         Long oid = resolution.userTypes.get(node);
         String name = resolution.outputNames.get(node);
         return switch (node) {
-            case TypeName type when oid != null ->
-                    new TypeName(BoundSql.name(oid), List.of(), type.arrayBounds(), null, false, 0);
+            case TypeName type when oid != null -> BoundSqlWriter.typeById(type, oid);
             case Expression.FunctionCall call -> call(call);
             case Query.SelectItem item
                     when item.alias() == null

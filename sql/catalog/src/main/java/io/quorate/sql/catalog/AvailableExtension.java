@@ -172,7 +172,60 @@ public enum AvailableExtension {
             "pg_stat_statements",
             "1.10",
             "track planning and execution statistics of all SQL statements executed",
-            Set.of());
+            Set.of()),
+    VECTOR(
+            "vector",
+            "0.8.1",
+            "vector data type and ivfflat and hnsw access methods",
+            Set.of(
+                    "l2_distance",
+                    "vector_negative_inner_product",
+                    "cosine_distance",
+                    "l1_distance",
+                    "vector_add",
+                    "vector_sub",
+                    "vector_mul",
+                    "vector_concat",
+                    "vector_eq",
+                    "vector_ne",
+                    "vector_lt",
+                    "vector_le",
+                    "vector_gt",
+                    "vector_ge",
+                    "vector_cmp",
+                    "inner_product",
+                    "vector_l2_squared_distance",
+                    "vector_dims",
+                    "vector_norm",
+                    "l2_normalize",
+                    "binary_quantize",
+                    "subvector",
+                    "vector_send",
+                    "vector",
+                    "vector_to_halfvec",
+                    "vector_to_float4",
+                    "array_to_vector",
+                    "halfvec_negative_inner_product",
+                    "halfvec_add",
+                    "halfvec_sub",
+                    "halfvec_mul",
+                    "halfvec_concat",
+                    "halfvec_eq",
+                    "halfvec_ne",
+                    "halfvec_lt",
+                    "halfvec_le",
+                    "halfvec_gt",
+                    "halfvec_ge",
+                    "halfvec_cmp",
+                    "halfvec_l2_squared_distance",
+                    "l2_norm",
+                    "halfvec_send",
+                    "halfvec",
+                    "halfvec_to_vector",
+                    "halfvec_to_float4",
+                    "array_to_halfvec",
+                    "hamming_distance",
+                    "jaccard_distance"));
 
     /// The functions and operators of each have a range of oids, which ends where the next begins.
     private static final int HSTORE_OIDS = 14_000;
@@ -180,7 +233,8 @@ public enum AvailableExtension {
     private static final int PG_TRGM_OIDS = 14_100;
     private static final int UNACCENT_OIDS = 14_150;
     private static final int LTREE_OIDS = 14_200;
-    private static final int OIDS_END = 14_400;
+    private static final int VECTOR_OIDS = 14_400;
+    private static final int OIDS_END = 14_700;
 
     public static final int UNACCENT_TEMPLATE_OID = 14_153;
 
@@ -198,6 +252,9 @@ public enum AvailableExtension {
                     "split_part",
                     "strpos",
                     "translate");
+
+    /// The built-in aggregates that `vector` overloads.
+    public static final Set<String> VECTOR_OVERLOADS = Set.of("avg", "sum");
 
     private static final Map<String, AvailableExtension> BY_FUNCTION =
             Stream.of(values())
@@ -266,7 +323,7 @@ public enum AvailableExtension {
             return null;
         }
         if (oid >= LTREE_OIDS) {
-            return LTREE;
+            return oid < VECTOR_OIDS ? LTREE : VECTOR;
         }
         return oid < PG_TRGM_OIDS ? HSTORE : oid < UNACCENT_OIDS ? PG_TRGM : UNACCENT;
     }
@@ -279,7 +336,7 @@ public enum AvailableExtension {
 
     /// Whether an extension with operators is installed in that schema.
     public static boolean hasOperators(String namespace, Schema schema) {
-        return Stream.of(CITEXT, HSTORE, LTREE, PG_TRGM)
+        return Stream.of(CITEXT, HSTORE, LTREE, PG_TRGM, VECTOR)
                 .anyMatch(each -> each.isIn(namespace, schema));
     }
 
@@ -289,11 +346,15 @@ public enum AvailableExtension {
         return extension != null && schemaOf(extension, schema).equals(namespace);
     }
 
-    /// Whether the name is one that `citext` overloads, in a schema other than `pg_catalog`.
-    public static boolean isCitextOverload(List<String> name) {
-        return name.size() == 2
-                && CITEXT_OVERLOADS.contains(name.getLast())
-                && !name.getFirst().equals(Schema.PG_CATALOG);
+    /// Returns the extension that overloads a built-in function, if the name has a schema other than `pg_catalog`.
+    public static @Nullable AvailableExtension overloading(List<String> name) {
+        if (name.size() != 2 || name.getFirst().equals(Schema.PG_CATALOG)) {
+            return null;
+        }
+        if (VECTOR_OVERLOADS.contains(name.getLast())) {
+            return VECTOR;
+        }
+        return CITEXT_OVERLOADS.contains(name.getLast()) ? CITEXT : null;
     }
 
     public static @Nullable AvailableExtension named(String name) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.plan;
 
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.ExprVersions;
 import io.quorate.sql.algebra.SortKey;
@@ -37,7 +38,9 @@ public record Fragment(
         ///
         /// @param slots of the columns that are given
         /// @param order only the first `limit` rows by this order are given; empty for the order of keys
-        record Rows(List<Integer> slots, List<SortKey> order, long limit) implements Output {}
+        /// @param computed values that only the order uses; their slots follow those of the columns
+        record Rows(List<Integer> slots, List<SortKey> order, List<Expr> computed, long limit)
+                implements Output {}
 
         /// The rows by groups, in the order in which the groups were met; all together where `keys` is
         /// empty.
@@ -87,6 +90,10 @@ public record Fragment(
         keyTypes.forEach(required::add);
         columns.forEach(column -> required.add(column.type()));
         filter.forEach(each -> ExprVersions.addTree(each, required));
+        if (output instanceof Output.Rows rows) {
+            required.addIf(!rows.computed().isEmpty(), ClusterFeature.COMPUTED_ORDER);
+            rows.computed().forEach(each -> ExprVersions.addTree(each, required));
+        }
         if (output instanceof Output.Groups groups) {
             groups.keys().forEach(each -> ExprVersions.addTree(each, required));
             for (Call call : groups.calls()) {
@@ -107,7 +114,13 @@ public record Fragment(
                 filter.stream().map(mapping).toList(),
                 keyFilters,
                 switch (output) {
-                    case Output.Rows _, Output.Sample _ -> output;
+                    case Output.Sample _ -> output;
+                    case Output.Rows rows ->
+                            new Output.Rows(
+                                    rows.slots(),
+                                    rows.order(),
+                                    rows.computed().stream().map(mapping).toList(),
+                                    rows.limit());
                     case Output.Groups groups ->
                             new Output.Groups(
                                     groups.keys().stream().map(mapping).toList(),
@@ -135,7 +148,11 @@ public record Fragment(
                         columns,
                         filter,
                         keyFilters,
-                        new Output.Rows(rows.slots(), rows.order(), Math.min(limit, rows.limit())))
+                        new Output.Rows(
+                                rows.slots(),
+                                rows.order(),
+                                rows.computed(),
+                                Math.min(limit, rows.limit())))
                 : this;
     }
 

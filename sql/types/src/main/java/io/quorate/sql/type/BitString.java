@@ -3,6 +3,7 @@ package io.quorate.sql.type;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.IntBinaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +119,20 @@ public final class BitString implements Comparable<BitString> {
         int count = 0;
         for (byte each : bytes) {
             count += Integer.bitCount(each & 0xff);
+        }
+        return count;
+    }
+
+    /// Counts the positions at which a string of the same length has another bit.
+    public int countDiffering(BitString other) {
+        ByteBuffer left = ByteBuffer.wrap(bytes);
+        ByteBuffer right = ByteBuffer.wrap(other.bytes);
+        int count = 0;
+        while (left.remaining() >= Long.BYTES) {
+            count += Long.bitCount(left.getLong() ^ right.getLong());
+        }
+        while (left.hasRemaining()) {
+            count += Integer.bitCount((left.get() ^ right.get()) & 0xff);
         }
         return count;
     }

@@ -8,9 +8,11 @@ public final class ExtensionTypes {
     public static final SqlType LTREE = custom(14_200, "ltree");
     public static final SqlType LQUERY = custom(14_203, "lquery");
     public static final SqlType LTXTQUERY = custom(14_206, "ltxtquery");
+    public static final SqlType VECTOR = custom(14_400, "vector");
+    public static final SqlType HALFVEC = custom(14_403, "halfvec");
 
     public static final List<SqlType> ALL =
-            List.of(SqlType.CITEXT, HSTORE, LTREE, LQUERY, LTXTQUERY);
+            List.of(SqlType.CITEXT, HSTORE, LTREE, LQUERY, LTXTQUERY, VECTOR, HALFVEC);
 
     private ExtensionTypes() {}
 
@@ -29,7 +31,19 @@ public final class ExtensionTypes {
 
     /// The name of the extension that provides one of these types.
     public static String extensionOf(SqlType type) {
+        if (isVector(type)) {
+            return VECTOR.name();
+        }
         return isLtreeQuery(type) ? LTREE.name() : type.name();
+    }
+
+    public static boolean isVector(SqlType type) {
+        return type.sameTypeAs(VECTOR) || type.sameTypeAs(HALFVEC);
+    }
+
+    /// Whether the type of this oid, which is not built in, takes a modifier. The others ignore one that is written.
+    public static boolean takesModifier(long oid) {
+        return oid == VECTOR.oid() || oid == HALFVEC.oid();
     }
 
     /// Such a type has neither equality nor order.

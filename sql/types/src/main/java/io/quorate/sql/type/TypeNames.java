@@ -147,7 +147,8 @@ public final class TypeNames {
             case OID, UNSIGNED8, MONEY, CITEXT -> type.name();
             case TEXT, NAME, UNKNOWN, BYTEA, DATE, UUID, JSON, JSONB, JSONPATH -> type.name();
             case ENUM -> quoted(type.name());
-            case CUSTOM, RANGE, MULTIRANGE -> type.name();
+            case CUSTOM -> type.name() + precisionSuffix(typmod);
+            case RANGE, MULTIRANGE -> type.name();
             case ARRAY, VECTOR, RECORD, VOID -> type.name();
         };
     }
@@ -182,7 +183,8 @@ public final class TypeNames {
         return bits <= 24 ? SqlType.FLOAT4 : SqlType.FLOAT8;
     }
 
-    private static SqlType withModifiers(SqlType type, List<Integer> modifiers) {
+    /// Applies the numbers in parentheses after a type's name.
+    public static SqlType withModifiers(SqlType type, List<Integer> modifiers) {
         if (modifiers.isEmpty()) {
             return type;
         }
@@ -198,29 +200,37 @@ public final class TypeNames {
                     throw noModifier(type);
             case UNSIGNED8, MONEY -> throw noModifier(type);
             case BYTEA, DATE, CITEXT, UUID, ENUM, JSON, JSONB, JSONPATH -> throw noModifier(type);
-            case CUSTOM, RANGE, MULTIRANGE -> throw noModifier(type);
+            case CUSTOM -> type.withTypmod(dimensions(type, modifiers));
+            case RANGE, MULTIRANGE -> throw noModifier(type);
             case ARRAY, VECTOR, RECORD, VOID, PSEUDO -> throw noModifier(type);
         };
     }
 
     private static int characterLength(String name, List<Integer> modifiers) {
-        return length(name, modifiers, Typmods.LENGTH_MAX);
+        return length("length for type " + name, modifiers, Typmods.LENGTH_MAX);
     }
 
     private static int bits(String name, List<Integer> modifiers) {
-        return length(name, modifiers, BitString.LENGTH_MAX);
+        return length("length for type " + name, modifiers, BitString.LENGTH_MAX);
     }
 
-    private static int length(String name, List<Integer> modifiers, int lengthMax) {
+    private static int dimensions(SqlType type, List<Integer> modifiers) {
+        if (!ExtensionTypes.takesModifier(type.oid())) {
+            throw noModifier(type);
+        }
+        return length("dimensions for type " + type.name(), modifiers, Typmods.DIMENSIONS_MAX);
+    }
+
+    private static int length(String subject, List<Integer> modifiers, int lengthMax) {
         if (modifiers.size() != 1) {
             throw invalid("invalid type modifier");
         }
         int length = modifiers.getFirst();
         if (length < 1) {
-            throw invalid("length for type " + name + " must be at least 1");
+            throw invalid(subject + " must be at least 1");
         }
         if (length > lengthMax) {
-            throw invalid("length for type " + name + " cannot exceed " + lengthMax);
+            throw invalid(subject + " cannot exceed " + lengthMax);
         }
         return length;
     }

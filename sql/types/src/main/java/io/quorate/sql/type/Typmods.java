@@ -10,6 +10,9 @@ public final class Typmods {
     public static final int NUMERIC_SCALE_MAX = 1000;
     public static final int LENGTH_MAX = 10_485_760;
 
+    /// Of `vector(n)` and `halfvec(n)`, whose modifier is `n` itself.
+    public static final int DIMENSIONS_MAX = 16_000;
+
     /// Seconds of an interval as they are.
     public static final int INTERVAL_FULL_PRECISION = 0xffff;
 

@@ -42,6 +42,11 @@ public abstract class ValueForm<V> {
         return read(in);
     }
 
+    /// Fits a value to the modifier of a type that takes one.
+    public V fit(V value, int typmod) {
+        return value;
+    }
+
     /// Whether a key holds the whole value.
     public boolean hasExactKeys() {
         return true;

@@ -30,6 +30,7 @@
 /// | CUSTOM | `Inet` of inet and cidr | |
 /// | | `Long` of macaddr and macaddr8 | the bytes as a number without a sign |
 /// | | `Hstore` of hstore | |
+/// | | `DenseVector` of vector and halfvec | |
 /// | | `TsVector`, `TsQuery` | |
 /// | RANGE | `Range` | of whole numbers and days always from an inclusive to an exclusive bound |
 /// | MULTIRANGE | `Multirange` | the fewest ranges |

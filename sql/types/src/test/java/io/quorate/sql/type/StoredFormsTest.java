@@ -12,6 +12,7 @@ import io.quorate.sql.json.Json;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.datetime.ZonedTime;
+import io.quorate.sql.type.embedding.DenseVector;
 import io.quorate.sql.type.encoding.KeyEncoding;
 import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
@@ -79,6 +80,8 @@ class StoredFormsTest {
                 NetworkTypes.CIDR,
                 NetworkTypes.MACADDR,
                 NetworkTypes.MACADDR8,
+                ExtensionTypes.VECTOR,
+                ExtensionTypes.HALFVEC,
                 TextSearchTypes.TSVECTOR,
                 TextSearchTypes.TSQUERY,
                 RangeTypes.INT4RANGE,
@@ -237,7 +240,9 @@ class StoredFormsTest {
                             ? aVector(random)
                             : type.sameTypeAs(TextSearchTypes.TSQUERY)
                                     ? TsQuery.of(aQuery(random, 2))
-                                    : anAddress(type, random, bits);
+                                    : ExtensionTypes.isVector(type)
+                                            ? anEmbedding(type, random)
+                                            : anAddress(type, random, bits);
             case RANGE -> aRange(type, random);
             case MULTIRANGE -> {
                 List<Range> ranges = new ArrayList<>();
@@ -319,6 +324,16 @@ class StoredFormsTest {
                 yield Json.of(members);
             }
         };
+    }
+
+    private static Object anEmbedding(SqlType type, Random random) {
+        float largest = type.sameTypeAs(ExtensionTypes.VECTOR) ? Float.MAX_VALUE : 65_504;
+        float[] choices = {0, -0f, 1, largest, -largest, -Float.MIN_VALUE, random.nextFloat(-9, 9)};
+        float[] elements = new float[1 + random.nextInt(3)];
+        for (int i = 0; i < elements.length; i++) {
+            elements[i] = choices[random.nextInt(choices.length)];
+        }
+        return DenseVector.of(type, elements);
     }
 
     private static Object anAddress(SqlType type, Random random, long bits) {

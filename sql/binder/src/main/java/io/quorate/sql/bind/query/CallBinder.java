@@ -308,8 +308,9 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller {
         Schema schema = expressions.binding().context().schema();
         DatabaseDescriptor.Extension extension =
                 AvailableExtension.providing(call.name().parts(), schema);
-        if (AvailableExtension.isCitextOverload(call.name().parts())) {
-            return AvailableExtension.CITEXT.isIn(call.name().parts().getFirst(), schema);
+        AvailableExtension overloading = AvailableExtension.overloading(call.name().parts());
+        if (overloading != null) {
+            return overloading.isIn(call.name().parts().getFirst(), schema);
         }
         return extension != null
                 && call.name()

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeNames;
 import io.quorate.sql.type.Typmods;
@@ -70,7 +71,11 @@ public final class TypeBinder {
         if (made instanceof TypeDescriptor.DomainType && name.isArray() && made.type().isArray()) {
             throw Errors.unsupported("an array of a domain over an array", name.position());
         }
-        if (made != null) {
+        if (made != null && ExtensionTypes.takesModifier(made.oid())) {
+            type =
+                    Errors.at(
+                            name.position(), () -> TypeNames.withModifiers(made.type(), modifiers));
+        } else if (made != null) {
             type = made.type();
         } else if (type == null && context != null) {
             type = rowType(name, context);

@@ -90,15 +90,26 @@ public record UserOperators(Binding binding, TypeRules rules) {
                             Parameters.NONE,
                             path.indexOf(each.schema())));
         }
-        // Later built-in operators do not compete. They get the expressions that are left over.
+        // Later built-in operators do not compete, nor do those of an extension off the path.
+        // They get the expressions that are left over.
         Operators builtIn = binding.functions().operators();
         return builtIn.choose(
                 symbol,
                 operands.stream().map(Operand::type).toList(),
                 own,
-                oid -> isBuiltInFound(oid, namespace, schema) && !LaterBuiltIns.isOperator(oid),
+                oid ->
+                        isBuiltInFound(oid, namespace, schema)
+                                && !LaterBuiltIns.isOperator(oid)
+                                && (namespace != null || isOnPath(oid, schema, path)),
                 namespace == null ? path.indexOf(Schema.PG_CATALOG) : path.size(),
                 rules);
+    }
+
+    private static boolean isOnPath(int operator, Schema schema, List<String> path) {
+        AvailableExtension extension = AvailableExtension.owning(operator);
+        return extension == null
+                || extension.isIn(Schema.PG_CATALOG, schema)
+                || path.stream().anyMatch(each -> extension.isIn(each, schema));
     }
 
     /// Whether a name can mean a built-in operator.

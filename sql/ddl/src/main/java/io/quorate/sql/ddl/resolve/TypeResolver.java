@@ -9,10 +9,11 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeNames;
 import io.quorate.sql.type.Typmods;
-import java.util.ArrayList;
+import io.quorate.sql.type.numeric.NumberText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,21 +49,22 @@ public final class TypeResolver {
             throw DdlErrors.unsupported(
                     "the row type of a temporary table here", written.position());
         }
+        SqlType type =
+                ExtensionTypes.takesModifier(made.oid())
+                        ? TypeNames.withModifiers(made.type(), modifiers(written))
+                        : made.type();
         if (!written.isArray()) {
-            return made.type();
+            return type;
         }
         if (made instanceof TypeDescriptor.DomainType && made.type().isArray()) {
             throw DdlErrors.unsupported("an array of a domain over an array", written.position());
         }
-        return Check.present(SqlType.arrayOf(made.type()), "an enum has a type of arrays");
+        return Check.present(SqlType.arrayOf(type), "an enum has a type of arrays");
     }
 
     /// A built-in type.
     public static SqlType resolve(TypeName written) {
-        List<Integer> modifiers = new ArrayList<>();
-        for (Expression modifier : written.modifiers()) {
-            modifiers.add(integer(modifier));
-        }
+        List<Integer> modifiers = modifiers(written);
         // The grammar turns the keyword CHAR into bpchar, so this name was quoted.
         SqlType type =
                 spelled(written).equals(SqlType.CHAR.name()) && modifiers.isEmpty()
@@ -98,9 +100,13 @@ public final class TypeResolver {
         return known ? parts.getLast() : String.join(".", parts);
     }
 
+    private static List<Integer> modifiers(TypeName written) {
+        return written.modifiers().stream().map(TypeResolver::integer).toList();
+    }
+
     private static int integer(Expression modifier) {
         if (modifier instanceof Expression.NumberLiteral literal && literal.isInteger()) {
-            return Integer.parseInt(literal.text());
+            return (int) NumberText.parseInteger(SqlType.INT4, literal.text());
         }
         throw new QuorateException(
                         ErrorCode.SYNTAX_ERROR,

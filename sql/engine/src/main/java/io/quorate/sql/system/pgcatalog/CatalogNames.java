@@ -170,7 +170,9 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
     private @Nullable Long typeOid(String name) {
 
         boolean isArray = name.strip().endsWith("[]");
-        List<String> parts = parts(isArray ? name.substring(0, name.lastIndexOf("[]")) : name);
+        String element = isArray ? name.substring(0, name.lastIndexOf("[]")) : name;
+        // A modifier, as in vector(3), does not change the oid.
+        List<String> parts = parts(element.replaceFirst("\\(\\s*\\d+\\s*\\)\\s*$", ""));
         Long builtIn = ObjectNames.NONE.oidOf(SqlType.REGTYPE, name);
         if (builtIn != null
                 && (parts.size() > 1 || !schema().hidesBuiltInType(parts.getLast(), searchPath))) {

@@ -77,6 +77,10 @@ public final class TypeTable {
     private static final Entry OF_EXTENSION =
             new Entry(false, "b", "i", "x", 0, 0, new Support(46, 47, 2414, 2415, 0, 0, 0, 0));
 
+    /// Vectors have the storage `external`.
+    private static final Entry OF_VECTOR =
+            new Entry(false, "b", "i", "e", 0, 0, OF_EXTENSION.support());
+
     /// That of arrays of a user's type.
     public static Entry ofArray(long element) {
         return new Entry(
@@ -105,7 +109,7 @@ public final class TypeTable {
             return of(SqlType.TEXT);
         }
         if (ExtensionTypes.has(type.oid())) {
-            return OF_EXTENSION;
+            return ExtensionTypes.isVector(type) ? OF_VECTOR : OF_EXTENSION;
         }
         if (type.hasKnownFields()) {
             return COMPOSITE;

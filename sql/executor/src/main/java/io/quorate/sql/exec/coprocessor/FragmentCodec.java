@@ -30,6 +30,7 @@ public final class FragmentCodec {
     private static final int ROWS = 1;
     private static final int GROUPS = 2;
     private static final int SAMPLE = 3;
+    private static final int ROWS_BY_COMPUTED = 4;
 
     private final ExprCodec expressions;
 
@@ -88,7 +89,12 @@ public final class FragmentCodec {
     }
 
     private static void writeRows(Fragment.Output.Rows rows, ByteWriter out) {
-        out.putByte(ROWS);
+        if (rows.computed().isEmpty()) {
+            out.putByte(ROWS);
+        } else {
+            out.putByte(ROWS_BY_COMPUTED);
+            ExprCodec.writeAll(rows.computed(), out);
+        }
         out.putVarInt(rows.slots().size());
         rows.slots().forEach(out::putVarInt);
         out.putVarInt(rows.order().size());
@@ -147,7 +153,8 @@ public final class FragmentCodec {
         int kind = in.getByte();
         Fragment.Output output =
                 switch (kind) {
-                    case ROWS -> readRows(in);
+                    case ROWS -> readRows(List.of(), in);
+                    case ROWS_BY_COMPUTED -> readRows(expressions.readAll(in), in);
                     case GROUPS -> readGroups(in);
                     case SAMPLE -> new Fragment.Output.Sample(in.getLong(), in.getLong());
                     default -> throw new CorruptBytes("an output of kind " + kind);
@@ -156,7 +163,7 @@ public final class FragmentCodec {
         return new Fragment(keyTypes, columns, filter, keyFilters, output);
     }
 
-    private static Fragment.Output readRows(ByteReader in) {
+    private static Fragment.Output readRows(List<Expr> computed, ByteReader in) {
         List<Integer> slots = new ArrayList<>();
         for (int left = in.getCount(); left > 0; left--) {
             slots.add(in.getVarInt());
@@ -170,7 +177,7 @@ public final class FragmentCodec {
                             in.getBoolean(),
                             in.getBoolean()));
         }
-        return new Fragment.Output.Rows(slots, order, in.getVarLong());
+        return new Fragment.Output.Rows(slots, order, computed, in.getVarLong());
     }
 
     private Fragment.Output readGroups(ByteReader in) {

@@ -96,7 +96,7 @@ final class FragmentRun implements RowPrograms.Run {
                 switch (fragment.output()) {
                     case Fragment.Output.Rows rows when rows.order().isEmpty() ->
                             new RowSink(rows, read);
-                    case Fragment.Output.Rows rows -> new TopSink(rows, read);
+                    case Fragment.Output.Rows rows -> new TopSink(rows, read, kernels);
                     case Fragment.Output.Groups groups -> new GroupSink(groups, functions, kernels);
                     case Fragment.Output.Sample _ ->
                             throw Check.unreachable("a sample has a run of its own");

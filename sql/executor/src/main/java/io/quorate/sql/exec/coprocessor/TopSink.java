@@ -15,9 +15,16 @@ import org.jspecify.annotations.Nullable;
 /// Keeps the first rows by an order, of equal ones the first to come, and gives them as they came.
 final class TopSink implements FragmentRun.Sink {
     private final Column[] from;
+    private final Kernel[] keyKernels;
+
+    /// The keys of the current batch.
     private final Column[] keyColumns;
+
     private final SortKey[] keys;
     private final long limit;
+
+    /// Keys from this slot on are computed.
+    private final int columnCount;
 
     /// The last row of the order in front.
     private final PriorityQueue<Kept> kept;
@@ -29,11 +36,20 @@ final class TopSink implements FragmentRun.Sink {
     /// @param number of its arrival
     private record Kept(@Nullable Object[] keys, @Nullable Object[] row, long number, long bytes) {}
 
-    TopSink(Fragment.Output.Rows output, Column[] columns) {
+    TopSink(Fragment.Output.Rows output, Column[] columns, Kernels kernels) {
         from = output.slots().stream().map(slot -> columns[slot]).toArray(Column[]::new);
         keys = output.order().toArray(SortKey[]::new);
-        keyColumns = output.order().stream().map(key -> columns[key.slot()]).toArray(Column[]::new);
+        keyColumns = new Column[keys.length];
+        keyKernels = new Kernel[keys.length];
+        for (int i = 0; i < keys.length; i++) {
+            int slot = keys[i].slot();
+            keyKernels[i] =
+                    slot < columns.length
+                            ? (_, _) -> columns[slot]
+                            : kernels.of(output.computed().get(slot - columns.length));
+        }
         limit = output.limit();
+        columnCount = columns.length;
         Comparator<Kept> order =
                 (left, right) -> {
                     int byKeys = compare(left.keys(), right.keys());
@@ -65,6 +81,9 @@ final class TopSink implements FragmentRun.Sink {
         if (count == 0 || limit == 0) {
             return true;
         }
+        for (int i = 0; i < keys.length; i++) {
+            keyColumns[i] = keyKernels[i].compute(rows, count);
+        }
         // Starts at the better end: with "newest first", each row would displace the one before.
         boolean backwards = compare(rows[count - 1], values(keyColumns, rows[0])) < 0;
         for (int step = 0; step < count; step++) {
@@ -85,11 +104,15 @@ final class TopSink implements FragmentRun.Sink {
             keptBytes -= kept.remove().bytes();
         }
         @Nullable Object[] values = values(from, row);
+        @Nullable Object[] keyValues = values(keyColumns, row);
         long bytes = 0;
+        for (int i = 0; i < keys.length; i++) {
+            bytes += keys[i].slot() < columnCount ? 0 : ValueSize.estimate(keyValues[i]);
+        }
         for (int i = 0; i < values.length; i++) {
             bytes += Math.max(from[i].encodedBytes(row), ValueSize.estimate(values[i]));
         }
-        kept.add(new Kept(values(keyColumns, row), values, number, bytes));
+        kept.add(new Kept(keyValues, values, number, bytes));
         keptBytes += bytes;
     }
 

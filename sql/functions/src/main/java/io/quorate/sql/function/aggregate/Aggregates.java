@@ -8,8 +8,11 @@ import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.math.BitFunctions;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.type.BitString;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.embedding.DenseVector;
+import io.quorate.sql.type.embedding.VectorMath;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.sql.type.value.Datums;
 import java.util.List;
@@ -34,8 +37,8 @@ public final class Aggregates {
         bits(registry, "bit_and", (a, b) -> a & b, BitFunctions::and);
         bits(registry, "bit_or", (a, b) -> a | b, BitFunctions::or);
         bits(registry, "bit_xor", (a, b) -> a ^ b, BitFunctions::xor);
-        registry.aggregate("sum", Sums::sum);
-        registry.aggregate("avg", Sums::average);
+        registry.aggregate("sum", Aggregates::sum);
+        registry.aggregate("avg", Aggregates::average);
         Variances.register(registry);
         OrderedSetAggregates.register(registry);
         registry.aggregate(
@@ -54,6 +57,19 @@ public final class Aggregates {
 
     public static SqlType type(Signature signature) {
         return signature.argumentTypes().getFirst();
+    }
+
+    private static Accumulator sum(Signature signature) {
+        return ExtensionTypes.isVector(type(signature))
+                ? new Folding(
+                        type(signature), (a, b) -> VectorMath.add((DenseVector) a, (DenseVector) b))
+                : Sums.sum(signature);
+    }
+
+    private static Accumulator average(Signature signature) {
+        return ExtensionTypes.isVector(type(signature))
+                ? new VectorAverage(type(signature))
+                : Sums.average(signature);
     }
 
     private static void folding(Registry registry, String name, BinaryOperator<Object> operator) {

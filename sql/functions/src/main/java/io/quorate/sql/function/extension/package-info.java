@@ -1,4 +1,4 @@
-/// The functions of the extensions `hstore`, `ltree`, `pg_trgm` and `unaccent`.
+/// The functions of the extensions `hstore`, `ltree`, `pg_trgm`, `unaccent` and `vector`.
 @NullMarked
 package io.quorate.sql.function.extension;
 

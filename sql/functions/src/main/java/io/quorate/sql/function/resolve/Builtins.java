@@ -14,6 +14,7 @@ import io.quorate.sql.function.extension.HstoreFunctions;
 import io.quorate.sql.function.extension.LtreeFunctions;
 import io.quorate.sql.function.extension.TrigramFunctions;
 import io.quorate.sql.function.extension.UnaccentFunctions;
+import io.quorate.sql.function.extension.VectorFunctions;
 import io.quorate.sql.function.json.JsonAggregates;
 import io.quorate.sql.function.json.JsonFields;
 import io.quorate.sql.function.json.JsonFunctions;
@@ -79,6 +80,7 @@ final class Builtins {
         LtreeFunctions.register(registry);
         TrigramFunctions.register(registry);
         UnaccentFunctions.register(registry);
+        VectorFunctions.register(registry);
         CollationFunction.register(registry);
         FormatFunctions.register(registry);
         Identifiers.register(registry);

@@ -18,7 +18,6 @@ import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.function.resolve.Candidates.Candidate;
 import io.quorate.sql.type.CastContext;
-import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.cast.Casts;
@@ -30,6 +29,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 public final class Functions {
     private static final int AGE_OF_XID = 1181;
     private static final int PG_SIZE_PRETTY_OF_NUMERIC = 3166;
+
+    /// The types whose extension has a function of their name, so that a call is checked for the extension.
+    private static final Set<String> EXTENSION_CONVERSIONS = Set.of("hstore", "vector", "halfvec");
 
     private final Map<Integer, Routine> byOid;
     private final Map<String, List<Routine>> byName;
@@ -210,8 +213,8 @@ public final class Functions {
             return null;
         }
         SqlType target =
-                name.equals(ExtensionTypes.HSTORE.name())
-                        ? ExtensionTypes.HSTORE
+                EXTENSION_CONVERSIONS.contains(name)
+                        ? Types.byNameWithExtensions(name)
                         : Types.byName(name);
         SqlType source = arguments.getFirst();
         if (target == null || !Casts.canCoerce(source, target, CastContext.EXPLICIT)) {

@@ -12,6 +12,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.datetime.DateTimeArithmetic;
 import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
@@ -157,7 +158,10 @@ public final class SystemFunctions {
                     }
                     if (Types.builtIn(intAt(a, 0)) == null) {
                         // A user's type, qualified as the search path requires.
-                        return c.format().names().nameOf(SqlType.REGTYPE, longAt(a, 0));
+                        String name = names(c).nameOf(SqlType.REGTYPE, longAt(a, 0));
+                        return name == null || a[1] == null
+                                ? name
+                                : withModifier(name, longAt(a, 0), intAt(a, 1));
                     }
                     if (a[1] == null && type.sameTypeAs(SqlType.BPCHAR)) {
                         return "character";
@@ -238,5 +242,18 @@ public final class SystemFunctions {
                     "expected a " + (text.contains("(") ? "right" : "left") + " parenthesis");
         }
         return text;
+    }
+
+    /// Adds a modifier to the name of an extension's type that takes one, or of an array of it.
+    private static String withModifier(String name, long oid, int typmod) {
+        SqlType type = Types.byOid((int) oid);
+        if (type == null
+                || typmod < 0
+                || !ExtensionTypes.takesModifier(
+                        Objects.requireNonNullElse(type.element(), type).oid())) {
+            return name;
+        }
+        int end = type.isArray() ? name.lastIndexOf("[]") : name.length();
+        return name.substring(0, end) + "(" + typmod + ")" + name.substring(end);
     }
 }

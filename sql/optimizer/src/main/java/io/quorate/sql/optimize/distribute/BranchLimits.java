@@ -5,7 +5,6 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,7 @@ public record BranchLimits(
         return input instanceof PlanNode.Gather gather
                         && gather.scan() instanceof PlanNode.TableScan
                 ? input
-                : top(input, keys);
+                : top(input, RankKey.ofColumns(keys));
     }
 
     /// The input of a limit, which has its order already.
@@ -50,7 +49,7 @@ public record BranchLimits(
         if (!(node instanceof PlanNode.Sort sort)) {
             return node;
         }
-        PlanNode input = top(sort.input(), sort.keys());
+        PlanNode input = top(sort.input(), RankKey.ofColumns(sort.keys()));
         // A top-N would skip the offset in each branch.
         return offset == null
                 ? new PlanNode.TopRows(
@@ -58,7 +57,7 @@ public record BranchLimits(
                 : new PlanNode.Sort(input, sort.keys(), input.rows());
     }
 
-    private PlanNode top(PlanNode node, List<SortKey> keys) {
+    private PlanNode top(PlanNode node, List<RankKey> keys) {
         return switch (node) {
             case PlanNode.Gather gather -> {
                 PlanNode pushed = pushdown.top(gather, keys, limit, offset, keptRows);
@@ -67,7 +66,7 @@ public record BranchLimits(
             case PlanNode.SetOperation union when union.isAppend() ->
                     union.withInputs(top(union.left(), keys), top(union.right(), keys));
             case PlanNode.Project project when isPure(project) -> {
-                List<SortKey> below = keysBelow(project, keys);
+                List<RankKey> below = keysBelow(project, keys);
                 yield below.isEmpty()
                         ? project
                         : new PlanNode.Project(
@@ -81,17 +80,18 @@ public record BranchLimits(
         return project.expressions().stream().noneMatch(each -> Exprs.hasSideEffects(each.expr()));
     }
 
-    /// Without those that are constant; empty if one is computed.
-    private static List<SortKey> keysBelow(PlanNode.Project project, List<SortKey> keys) {
-        List<SortKey> below = new ArrayList<>();
-        for (SortKey key : keys) {
-            Expr expr = project.expressions().get(key.slot()).expr();
-            if (expr instanceof Expr.ColumnRef column) {
-                below.add(key.withSlot(column.slot()));
-            } else if (!(expr instanceof Expr.Constant)) {
-                return List.of();
-            }
-        }
-        return below;
+    /// Returns the keys over the projection's input, without those that are constant. Empty if one is computed, unless the order
+    /// is by vectors, which cost far more to send than to compare.
+    private static List<RankKey> keysBelow(PlanNode.Project project, List<RankKey> keys) {
+        List<Expr> projection = project.expressions().stream().map(Scalar::expr).toList();
+        List<RankKey> below =
+                keys.stream()
+                        .map(key -> key.below(projection))
+                        .filter(key -> !(key.value() instanceof Expr.Constant))
+                        .toList();
+        return below.stream().allMatch(RankKey::isColumn)
+                        || below.stream().anyMatch(RankKey::computesWithVectors)
+                ? below
+                : List.of();
     }
 }

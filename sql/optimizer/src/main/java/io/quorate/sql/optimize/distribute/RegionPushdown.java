@@ -284,7 +284,7 @@ public final class RegionPushdown {
                         keyTypes,
                         sources,
                         filter,
-                        new Output.Rows(slots, List.of(), Long.MAX_VALUE)),
+                        new Output.Rows(slots, List.of(), List.of(), Long.MAX_VALUE)),
                 compiler.compileAll(arguments),
                 given,
                 null,
@@ -381,7 +381,7 @@ public final class RegionPushdown {
     /// @param keptRows how many it is expected to keep
     public PlanNode top(
             PlanNode input,
-            List<SortKey> keys,
+            List<RankKey> keys,
             Scalar limit,
             @Nullable Scalar offset,
             double keptRows) {
@@ -392,21 +392,66 @@ public final class RegionPushdown {
             return input;
         }
         List<SortKey> order = new ArrayList<>();
-        for (SortKey key : keys) {
-            int slot = rows.slots().get(gather.positions().indexOf(key.slot()));
-            order.add(new SortKey(slot, key.type(), key.descending(), key.nullsFirst()));
+        List<Expr> computed = new ArrayList<>();
+        List<Expr> arguments =
+                new ArrayList<>(gather.arguments().stream().map(Scalar::expr).toList());
+        for (RankKey key : keys) {
+            Expr value =
+                    lifted(
+                            key.value(),
+                            gather.scan().table().table(),
+                            arguments,
+                            slot -> rows.slots().get(gather.positions().indexOf(slot)));
+            if (value instanceof Expr.ColumnRef column) {
+                order.add(key.at(column.slot()));
+            } else if (Pushdown.isPortable(value)) {
+                order.add(key.at(gather.fragment().columns().size() + computed.size()));
+                computed.add(value);
+            } else {
+                return input;
+            }
         }
         double requests = GroupCount.requests(statistics.rows(gather.scan().table().table()));
         double givenRows = Math.min(input.rows(), requests * keptRows);
         return new PlanNode.Gather(
-                new PlanNode.TopRows(gather.scan(), keys, limit, offset, givenRows),
+                shownTop(gather.scan(), keys, limit, offset, givenRows),
                 gather.scan(),
-                withOutput(gather.fragment(), new Output.Rows(rows.slots(), order, rows.limit())),
-                gather.arguments(),
+                withOutput(
+                        gather.fragment(),
+                        new Output.Rows(rows.slots(), order, computed, rows.limit())),
+                compiler.compileAll(arguments),
                 gather.positions(),
                 limit,
                 offset,
                 givenRows);
+    }
+
+    /// Describes the regions' top-N for EXPLAIN. Computed keys follow the columns of the table.
+    private PlanNode shownTop(
+            PlanNode.Scan scan,
+            List<RankKey> keys,
+            Scalar limit,
+            @Nullable Scalar offset,
+            double rows) {
+        List<Expr> values = new ArrayList<>();
+        scan.table()
+                .table()
+                .columns()
+                .forEach(column -> values.add(new Expr.ColumnRef(values.size(), column.type())));
+        List<SortKey> order = new ArrayList<>();
+        for (RankKey key : keys) {
+            if (key.value() instanceof Expr.ColumnRef column) {
+                order.add(key.at(column.slot()));
+            } else {
+                order.add(key.at(values.size()));
+                values.add(key.value());
+            }
+        }
+        PlanNode input =
+                keys.stream().allMatch(RankKey::isColumn)
+                        ? scan
+                        : new PlanNode.Project(scan, compiler.compileAll(values), scan.rows());
+        return new PlanNode.TopRows(input, order, limit, offset, rows);
     }
 
     /// The input of a step that keeps the first rows.

@@ -3,6 +3,7 @@ package io.quorate.sql.optimize.physical;
 import io.quorate.common.check.Check;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.distribute.RankKey;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
 import io.quorate.sql.optimize.physical.operator.PlanBuilder;
@@ -47,7 +48,13 @@ record PushedTopN(Sort node, SortSpec spec, SeqScan scan) implements PhysicalOpe
         Scalar offset = builder.compileOptional(spec.offset());
         double rows = Metadata.rows(node);
         PlanNode input =
-                builder.pushdown().top(scan.build(builder), spec.keys(), limit, offset, rows);
+                builder.pushdown()
+                        .top(
+                                scan.build(builder),
+                                RankKey.ofColumns(spec.keys()),
+                                limit,
+                                offset,
+                                rows);
         return PlanOutput.of(new PlanNode.TopRows(input, spec.keys(), limit, offset, rows));
     }
 }

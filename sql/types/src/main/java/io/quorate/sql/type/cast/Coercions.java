@@ -19,6 +19,7 @@ import io.quorate.sql.type.Types;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.datetime.ZonedTime;
+import io.quorate.sql.type.embedding.DenseVector;
 import io.quorate.sql.type.encoding.BitStrings;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.encoding.TypmodCoercion;
@@ -167,6 +168,12 @@ final class Coercions {
     static Coercion between(SqlType source, SqlType target) {
         if (source.sameTypeAs(SqlType.TID)) {
             return pure(value -> Tids.keyOf((ByteSlice) value));
+        }
+        if (ExtensionTypes.isVector(source)) {
+            return pure(value -> ((DenseVector) value).castTo(target));
+        }
+        if (ExtensionTypes.isVector(target)) {
+            return pure(value -> DenseVector.ofArray(target, (SqlArray) value));
         }
         return switch (source.kind()) {
             case BOOL -> ofBool(target);

@@ -10,6 +10,7 @@ import io.quorate.sql.type.datetime.IntervalText;
 import io.quorate.sql.type.datetime.ZonedTime;
 import io.quorate.sql.type.numeric.Numeric;
 import io.quorate.sql.type.numeric.NumericPrecision;
+import io.quorate.sql.type.value.ValueForms;
 import org.jspecify.annotations.Nullable;
 
 /// Fits values to a type modifier: a length, a precision or a scale.
@@ -42,7 +43,8 @@ public final class TypmodCoercion {
             case ARRAY -> fitElements(type, (SqlArray) value, explicit);
             case UNSIGNED8, MONEY -> value;
             case BOOL, INT2, INT4, INT8, OID, FLOAT4, FLOAT8, TEXT, CHAR, NAME, UNKNOWN -> value;
-            case CUSTOM, RANGE, MULTIRANGE -> value;
+            case CUSTOM -> ValueForms.of(type).fit(value, type.typmod());
+            case RANGE, MULTIRANGE -> value;
             case BYTEA,
                     DATE,
                     CITEXT,

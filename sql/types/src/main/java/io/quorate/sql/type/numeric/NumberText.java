@@ -121,7 +121,7 @@ public final class NumberText {
     }
 
     /// An optional sign, digits with an optional point, and an optional exponent.
-    private static boolean isDecimal(String text) {
+    public static boolean isDecimal(String text) {
         int start = afterSign(text, 0);
         int at = afterDigits(text, start);
         boolean hasPoint = at < text.length() && text.charAt(at) == '.';
@@ -172,7 +172,7 @@ public final class NumberText {
     }
 
     /// A float's NaN may have a sign and a payload, as C's `printf` writes it.
-    private static @Nullable Double specialFloatOf(String text) {
+    public static @Nullable Double specialFloatOf(String text) {
         boolean mayBeNan = !text.isEmpty() && !Character.isDigit(text.charAt(text.length() - 1));
         return specialOf(mayBeNan && FLOAT_NAN.matcher(text).matches() ? "nan" : text);
     }

@@ -7,6 +7,7 @@ import io.quorate.sql.type.SnapshotTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TextSearchTypes;
 import io.quorate.sql.type.ValueForm;
+import io.quorate.sql.type.embedding.VectorForm;
 import io.quorate.sql.type.hstore.HstoreForm;
 import io.quorate.sql.type.ltree.Lquery;
 import io.quorate.sql.type.ltree.Ltree;
@@ -26,6 +27,8 @@ public final class ValueForms {
                     Map.entry(ExtensionTypes.LQUERY.oid(), new LtreeForm<>(Lquery::parse)),
                     Map.entry(ExtensionTypes.LTXTQUERY.oid(), new LtreeForm<>(Ltxtquery::parse)),
                     Map.entry(ExtensionTypes.HSTORE.oid(), new HstoreForm()),
+                    Map.entry(ExtensionTypes.VECTOR.oid(), new VectorForm(ExtensionTypes.VECTOR)),
+                    Map.entry(ExtensionTypes.HALFVEC.oid(), new VectorForm(ExtensionTypes.HALFVEC)),
                     Map.entry(SqlType.XML.oid(), new XmlForm()),
                     Map.entry(TextSearchTypes.TSVECTOR.oid(), new TsVectorForm()),
                     Map.entry(TextSearchTypes.TSQUERY.oid(), new TsQueryForm()),
