@@ -22,6 +22,7 @@ public enum ClusterFeature {
     CONVERTED_ROOTS(5, "a conversion of partitions that are published as one table"),
     LONG_LEASE_GRACE(5, "a schema lease with a grace of a second"),
     REFERENCE_TABLES(5, "a reference table"),
+    POSTGRES_VERSIONS(5, "a database that presents itself as PostgreSQL 18"),
     UNFOLLOWED_CHANGES(5, "a record of what a subscription does not follow"),
     CONNECTION_OPTIONS(5, "an option of this connection string"),
     LONG_TERMS(5, "an inverted index with long terms"),

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.PersistentTreeMap;
 import io.quorate.common.internal.PersistentTreeMap.Change;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -181,7 +182,13 @@ public final class Catalog {
         return otherwise;
     }
 
-    Schema.SystemViews systemViews() {
+    /// The default if the database has been dropped.
+public PostgresVersion postgresVersionOf(long databaseOid) {
+DatabaseDescriptor database = database(databaseOid);
+return database == null ? PostgresVersion.DEFAULT : database.postgresVersion();
+}
+
+Schema.SystemViews systemViews() {
         return systemViews;
     }
 

@@ -3,6 +3,7 @@ package io.quorate.sql.catalog;
 import io.quorate.common.codec.Fixed;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.copy.RecordCopy;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.part.DatabaseLocale;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,7 +31,7 @@ public record DatabaseDescriptor(
         boolean hasInitialPublic,
         List<TextSearchDescriptor> searchConfigurations,
         Replication replication,
-        DatabaseLocale locale)
+        DatabaseLocale locale, PostgresVersion postgresVersion)
         implements CatalogObject {
     /// The database that a cluster begins with, named `quorate` unless it was renamed.
     public static final long FIRST_OID = 5;
@@ -100,7 +101,7 @@ public record DatabaseDescriptor(
                 true,
                 List.of(),
                 Replication.NONE,
-                DatabaseLocale.C);
+                DatabaseLocale.C, PostgresVersion.DEFAULT);
     }
 
     public @Nullable Extension extension(String wanted) {
@@ -155,8 +156,7 @@ public record DatabaseDescriptor(
                 only(Extension.class, all),
                 hasInitialPublic,
                 only(TextSearchDescriptor.class, all),
-                new Replication(replication.capture(), only(Publication.class, all), identities),
-                locale);
+                new Replication(replication.capture(), only(Publication.class, all), identities), locale, postgresVersion);
     }
 
     private static <T> List<T> only(Class<T> type, List<CatalogObject> all) {
@@ -171,7 +171,11 @@ public record DatabaseDescriptor(
         return RecordCopy.of(this).set(DatabaseDescriptor::locale).to(newLocale).build();
     }
 
-    public DatabaseDescriptor withName(String newName) {
+    public DatabaseDescriptor with(PostgresVersion version) {
+return RecordCopy.of(this).set(DatabaseDescriptor::postgresVersion).to(version).build();
+}
+
+public DatabaseDescriptor withName(String newName) {
         return RecordCopy.of(this).set(DatabaseDescriptor::name).to(newName).build();
     }
 
@@ -186,8 +190,7 @@ public record DatabaseDescriptor(
                 extensions,
                 hasInitialPublic,
                 searchConfigurations,
-                replication,
-                locale);
+                replication, locale, postgresVersion);
     }
 
     public DatabaseDescriptor withSettings(Map<String, String> newSettings) {
@@ -210,8 +213,7 @@ public record DatabaseDescriptor(
                 extensions,
                 hasInitialPublic,
                 searchConfigurations,
-                replication.with(Replication.Capture.OFF),
-                locale);
+                replication.with(Replication.Capture.OFF), locale, postgresVersion);
     }
 
     /// Renumbers the contents. The database gets its own oid from [#copyAs].

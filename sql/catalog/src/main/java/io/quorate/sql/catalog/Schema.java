@@ -5,6 +5,8 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.SchemaIndex.Entry;
 import io.quorate.sql.catalog.SchemaIndex.Kind;
 import io.quorate.sql.catalog.SchemaReads.Scope;
+import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.part.ArrayTypeNames;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
@@ -302,7 +304,16 @@ public final class Schema {
         return database;
     }
 
-    /// The locale of its default collation; null for the order of code points.
+    public PostgresVersion postgresVersion() {
+return catalog.postgresVersionOf(databaseOid);
+}
+
+/// Whether the database presents itself as a version of PostgreSQL with that behaviour.
+public boolean has(Difference difference) {
+return postgresVersion().has(difference);
+}
+
+/// The locale of its default collation; null for the order of code points.
     public @Nullable IcuLocale defaultLocale() {
         DatabaseDescriptor database = catalog.database(databaseOid);
         return database == null ? null : database.locale().locale();

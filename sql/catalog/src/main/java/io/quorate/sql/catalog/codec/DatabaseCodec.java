@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.copy.RecordCopy;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.part.DatabaseLocale;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// Databases as bytes.
 public final class DatabaseCodec {
     private static final int VERSION = 1;
+
+/// Of a database that has another [PostgresVersion] than the default, from cluster version 5 on.
+private static final int WITH_POSTGRES_VERSION = 2;
+
 
     private static final Codec<Replication.Identity> IDENTITY =
             Codecs.record(Replication.Identity.class).with("kind", PartCodecs.LETTER);
@@ -41,14 +46,15 @@ public final class DatabaseCodec {
                     .with("extensions", Codecs.list(EXTENSION))
                     .without("searchConfigurations", List.of())
                     .without("replication", Replication.NONE)
-                    .without("locale", DatabaseLocale.C);
+                    .without("locale", DatabaseLocale.C).without("postgresVersion", PostgresVersion.DEFAULT);
 
     private DatabaseCodec() {}
 
     /// @param database null for the row that hides a dropped initial database
     public static ByteSlice write(@Nullable DatabaseDescriptor database) {
         ByteWriter out = new ByteWriter(64);
-        out.putByte(VERSION);
+        if (database == null || database.postgresVersion() == PostgresVersion.DEFAULT) {out.putByte(VERSION);} else {
+out.putByte(WITH_POSTGRES_VERSION); out.putByte(database.postgresVersion().major());}
         out.putBoolean(database != null);
         if (database == null) {
             return out.toSlice();
@@ -72,13 +78,14 @@ public final class DatabaseCodec {
     public static @Nullable DatabaseDescriptor read(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();
-        if (version != VERSION) {
-            throw new CorruptBytes("a database of version " + version + ", this release reads 1");
-        }
+        if (version != VERSION && version != WITH_POSTGRES_VERSION) {
+            throw new CorruptBytes("a database of version " + version + ", this release reads 1 and 2"); }
+PostgresVersion presented = version == VERSION ? PostgresVersion.DEFAULT : PostgresVersion.of(in.getByte());
+if (presented == null) { throw new CorruptBytes("a database with an unknown version of PostgreSQL"); }
         if (!in.getBoolean()) {
             return null;
         }
-        DatabaseDescriptor head = HEAD.read(in);
+        DatabaseDescriptor head = HEAD.read(in).with(presented);
         return in.remaining() == 0
                 ? head
                 : RecordCopy.of(head)

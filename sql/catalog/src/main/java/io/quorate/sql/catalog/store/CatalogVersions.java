@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
@@ -57,7 +58,8 @@ public final class CatalogVersions {
         for (DatabaseDescriptor database : catalog.databases()) {
             addLocale(database.locale().locale());
             required.addIf(database.locale().appliesToPaths(), ClusterFeature.JSON_PATH_CLASSES);
-            database.embedded().forEach(this::addObject);
+            addObject(database);
+database.embedded().forEach(this::addObject);
         }
         for (SchemaObjects objects : catalog.scopes().values()) {
             objects.all().forEach(this::addObject);
@@ -66,7 +68,8 @@ public final class CatalogVersions {
 
     private void addObject(CatalogObject object) {
         switch (object) {
-            case TableDescriptor table -> add(table);
+            case DatabaseDescriptor database -> required.addIf(database.postgresVersion() != PostgresVersion.DEFAULT, ClusterFeature.POSTGRES_VERSIONS);
+case TableDescriptor table -> add(table);
             case ViewDescriptor view -> add(view);
             case CollationDescriptor collation -> add(collation.collation());
             case TypeDescriptor type -> add(type);

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.ddl.collation.LocaleOptions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// The options of CREATE DATABASE and ALTER DATABASE. Every database is UTF8.
 final class DatabaseOptions {
     private static final Set<String> OF_ALTER =
-            Set.of("connection_limit", "allow_connections", "is_template");
+            Set.of("connection_limit", "allow_connections", "is_template", "postgres_version");
     private static final Set<String> OF_CREATE_ONLY =
             Set.of(
                     "owner",
@@ -97,13 +98,22 @@ final class DatabaseOptions {
         Option limit = options.get("connection_limit");
         Option allows = options.get("allow_connections");
         Option isTemplate = options.get("is_template");
-        return database.withOptions(
+        Option version = options.get("postgres_version");
+return database.with(version == null ? database.postgresVersion() : versionOf(version)).withOptions(
                 limit == null ? database.connectionLimit() : limitOf(limit),
                 allows == null ? database.allowsConnections() : allows.flag(),
                 isTemplate == null ? database.isTemplate() : isTemplate.flag());
     }
 
-    private static int limitOf(Option option) {
+    private static PostgresVersion versionOf(Option option) {
+PostgresVersion version = option.text().matches("[0-9]{1,9}") ? PostgresVersion.of(Integer.parseInt(option.text())) : null;
+if (version == null) {
+throw error(ErrorCode.INVALID_PARAMETER_VALUE, "invalid value for postgres_version: \"" + option.text() + "\"", option).withHint("Valid values are 15 and 18.");
+}
+return version;
+}
+
+private static int limitOf(Option option) {
         if (!option.text().matches("-?[0-9]{1,9}")) {
             throw error(
                     ErrorCode.SYNTAX_ERROR, "connection_limit requires an integer value", option);

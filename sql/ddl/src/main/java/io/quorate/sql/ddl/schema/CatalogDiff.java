@@ -282,13 +282,13 @@ final class CatalogDiff {
         // A change of a configuration excludes all DDL in the database, which could start to use
         // it.
         // So does one of publications, whose tables that DDL could change, or fill without logging
-        // the rows.
-        Replication replication = database.replication();
+        // the rows. So does one of the version, which decides what that DDL stores.
+Replication replication = database.replication();
         Traits traits =
                 new Traits(
                         List.of(
                                 database.searchConfigurations().toString(),
-                                replication.capture(),
+                                database.postgresVersion(), replication.capture(),
                                 replication.publications()));
         replication.publications().forEach(each -> depend(traits, each.owner()));
         traits.oids().add(oid);

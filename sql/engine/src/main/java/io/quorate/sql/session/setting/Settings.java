@@ -7,6 +7,7 @@ import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.SystemView.Setting;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
 import io.quorate.sql.textsearch.Configuration;
 import java.util.ArrayList;
@@ -79,7 +80,9 @@ public final class Settings {
     private UnaryOperator<String> qualifyConfiguration = name -> name;
 
     private Function<String, @Nullable String> ofCluster = _ -> null;
-    private final Reservation memory;
+    private Supplier<PostgresVersion> ofDatabase = () -> PostgresVersion.DEFAULT;
+private PostgresVersion postgresVersion = PostgresVersion.DEFAULT;
+private final Reservation memory;
 
     /// Of custom names, and of values beyond the defaults.
     private long valueBytes;
@@ -142,7 +145,24 @@ public final class Settings {
         ofCluster = source;
     }
 
-    /// Makes SET check the name of a text search configuration, and qualify it. A default or a start-up value is looked
+    /// Gives the version that the database presents itself as, which may change during the session.
+public void readPostgresVersionFrom(Supplier<PostgresVersion> source) {
+ofDatabase = source;
+followPostgresVersion();
+}
+
+private void followPostgresVersion() {
+PostgresVersion current = ofDatabase.get();
+if (current != postgresVersion) {
+postgresVersion = current;
+current.settings().forEach((name, value) -> {
+definitions.put(name, new SettingDefinition(name, value, Effect.READ_ONLY, ValueRule.Input::value));
+change(name, value);
+});
+}
+}
+
+/// Makes SET check the name of a text search configuration, and qualify it. A default or a start-up value is looked
     /// up only when it is used: a dump sets it before it creates the configuration.
     public void qualifyConfigurationsWith(UnaryOperator<String> qualify) {
         qualifyConfiguration = qualify;
@@ -245,7 +265,8 @@ public final class Settings {
     /// The value as SHOW prints it; null where there is no such setting.
     public @Nullable String get(String name) {
         String key = key(name);
-        String changed = ClusterSettings.ALL.containsKey(key) ? ofCluster.apply(key) : null;
+        if (key.startsWith("server_version")) { followPostgresVersion(); }
+String changed = ClusterSettings.ALL.containsKey(key) ? ofCluster.apply(key) : null;
         return changed != null ? changed : values.get(key);
     }
 
@@ -422,7 +443,8 @@ public final class Settings {
 
     /// The settings that are sent to the client. The same map until something changes.
     public Map<String, String> reported() {
-        if (reported == null) {
+        followPostgresVersion();
+if (reported == null) {
             Map<String, String> now = new LinkedHashMap<>();
             SettingCatalog.REPORTED.forEach(name -> now.put(name, require(name)));
             reported = Collections.unmodifiableMap(now);
@@ -432,7 +454,8 @@ public final class Settings {
 
     /// The rows of SHOW ALL and `pg_settings`, sorted by name.
     public List<Setting> listed() {
-        List<Setting> listed = new ArrayList<>();
+        followPostgresVersion();
+List<Setting> listed = new ArrayList<>();
         definitions.forEach((key, each) ->
                 listed.add(
                         new Setting(

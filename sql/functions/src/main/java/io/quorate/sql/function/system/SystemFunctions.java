@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What functions tell of session, settings, types, sequences and catalog.
 public final class SystemFunctions {
-    /// The release of PostgreSQL whose behaviour clients may expect.
-    private static final String VERSION = "PostgreSQL 15.0 (Quorate 0.4.0)";
+    private static final String RELEASE = "Quorate 0.4.0";
 
     private static final double MICROS_PER_SECOND = 1e6;
 
@@ -68,7 +67,7 @@ public final class SystemFunctions {
     }
 
     private static void session(Registry registry) {
-        registry.function("pgsql_version", (c, a) -> VERSION);
+        registry.function("pgsql_version", (c, a) -> "PostgreSQL " + c.setting("server_version") + " (" + RELEASE + ")");
         registry.function("current_database", (c, a) -> c.currentDatabase());
         registry.function("current_user", (c, a) -> c.currentUser());
         registry.function("session_user", (c, a) -> c.sessionUser());

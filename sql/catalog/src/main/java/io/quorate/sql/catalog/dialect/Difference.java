@@ -1,0 +1,34 @@
+package io.quorate.sql.catalog.dialect;
+
+/// The behaviour that depends on a database's [PostgresVersion], each with the release of PostgreSQL that introduced it. Code
+/// asks for one of these, and never compares versions.
+///
+/// Syntax and functions that were errors before work in every database, and need no row. The columns of the system relations
+/// are listed by version in the files `*.relations`.
+public enum Difference {
+    /// GRANT of a role records whether the member inherits, and `pg_dumpall` reads the options and grantors of memberships.
+    MEMBERSHIP_OPTIONS(16),
+
+    /// `pg_subscription.substream` is a letter instead of a boolean.
+    STREAMING_MODE_LETTER(16),
+
+    /// `pg_attribute.attstattarget` is null instead of -1 for the default.
+    NULL_STATISTICS_TARGET(17),
+
+    /// ALL PRIVILEGES on a table includes MAINTAIN, and access control lists show that the owner has it.
+    MAINTAIN_IN_ALL(17),
+
+    /// The NOT NULL of a column is a constraint with a name, and a child cannot drop an inherited one.
+    NAMED_NOT_NULL(18),
+    ;
+
+    private final int since;
+
+    Difference(int since) {
+        this.since = since;
+    }
+
+    int since() {
+        return since;
+    }
+}

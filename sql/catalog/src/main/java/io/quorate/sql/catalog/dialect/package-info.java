@@ -1,0 +1,5 @@
+/// The versions of PostgreSQL that a database can present itself as, and how they differ.
+@NullMarked
+package io.quorate.sql.catalog.dialect;
+
+import org.jspecify.annotations.NullMarked;
