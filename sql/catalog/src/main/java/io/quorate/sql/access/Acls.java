@@ -5,12 +5,14 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
 import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +70,25 @@ public final class Acls {
                                     Set.of(Right.TEMPORARY, Right.CONNECT)),
                             own);
         };
+    }
+
+    /// The grants on a whole table as the catalogs list them. Its owner always has MAINTAIN, which is therefore not stored.
+    public static List<Grant> listedOnTable(Schema schema, long owner, List<Grant> grants) {
+        return schema.has(Difference.MAINTAIN_IN_ALL)
+                ? grants.stream()
+                        .map(each ->
+                                each.grantee() == owner && each.grantor() == owner
+                                        ? withMaintain(each)
+                                        : each)
+                        .toList()
+                : grants;
+    }
+
+    private static Grant withMaintain(Grant grant) {
+        Set<Right> rights = EnumSet.of(Right.MAINTAIN);
+        rights.addAll(grant.rights());
+        return new Grant(
+                grant.grantee(), grant.grantor(), grant.column(), rights, grant.grantable());
     }
 
     /// As `bob=r*w/quorate`.

@@ -183,12 +183,12 @@ public final class Catalog {
     }
 
     /// The default if the database has been dropped.
-public PostgresVersion postgresVersionOf(long databaseOid) {
-DatabaseDescriptor database = database(databaseOid);
-return database == null ? PostgresVersion.DEFAULT : database.postgresVersion();
-}
+    public PostgresVersion postgresVersionOf(long databaseOid) {
+        DatabaseDescriptor database = database(databaseOid);
+        return database == null ? PostgresVersion.DEFAULT : database.postgresVersion();
+    }
 
-Schema.SystemViews systemViews() {
+    Schema.SystemViews systemViews() {
         return systemViews;
     }
 

@@ -31,7 +31,8 @@ public record DatabaseDescriptor(
         boolean hasInitialPublic,
         List<TextSearchDescriptor> searchConfigurations,
         Replication replication,
-        DatabaseLocale locale, PostgresVersion postgresVersion)
+        DatabaseLocale locale,
+        PostgresVersion postgresVersion)
         implements CatalogObject {
     /// The database that a cluster begins with, named `quorate` unless it was renamed.
     public static final long FIRST_OID = 5;
@@ -101,7 +102,8 @@ public record DatabaseDescriptor(
                 true,
                 List.of(),
                 Replication.NONE,
-                DatabaseLocale.C, PostgresVersion.DEFAULT);
+                DatabaseLocale.C,
+                PostgresVersion.DEFAULT);
     }
 
     public @Nullable Extension extension(String wanted) {
@@ -156,7 +158,9 @@ public record DatabaseDescriptor(
                 only(Extension.class, all),
                 hasInitialPublic,
                 only(TextSearchDescriptor.class, all),
-                new Replication(replication.capture(), only(Publication.class, all), identities), locale, postgresVersion);
+                new Replication(replication.capture(), only(Publication.class, all), identities),
+                locale,
+                postgresVersion);
     }
 
     private static <T> List<T> only(Class<T> type, List<CatalogObject> all) {
@@ -172,10 +176,10 @@ public record DatabaseDescriptor(
     }
 
     public DatabaseDescriptor with(PostgresVersion version) {
-return RecordCopy.of(this).set(DatabaseDescriptor::postgresVersion).to(version).build();
-}
+        return RecordCopy.of(this).set(DatabaseDescriptor::postgresVersion).to(version).build();
+    }
 
-public DatabaseDescriptor withName(String newName) {
+    public DatabaseDescriptor withName(String newName) {
         return RecordCopy.of(this).set(DatabaseDescriptor::name).to(newName).build();
     }
 
@@ -190,7 +194,9 @@ public DatabaseDescriptor withName(String newName) {
                 extensions,
                 hasInitialPublic,
                 searchConfigurations,
-                replication, locale, postgresVersion);
+                replication,
+                locale,
+                postgresVersion);
     }
 
     public DatabaseDescriptor withSettings(Map<String, String> newSettings) {
@@ -213,7 +219,9 @@ public DatabaseDescriptor withName(String newName) {
                 extensions,
                 hasInitialPublic,
                 searchConfigurations,
-                replication.with(Replication.Capture.OFF), locale, postgresVersion);
+                replication.with(Replication.Capture.OFF),
+                locale,
+                postgresVersion);
     }
 
     /// Renumbers the contents. The database gets its own oid from [#copyAs].

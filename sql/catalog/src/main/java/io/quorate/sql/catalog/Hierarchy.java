@@ -6,10 +6,12 @@ import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.Partitioning;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -145,6 +147,15 @@ public final class Hierarchy {
                                 inheritableChecks(parent).stream()
                                         .anyMatch(check -> check.name().equals(name)))
                         .count();
+    }
+
+    /// The named NOT NULL constraints that the table's parents have on a column.
+    public static List<NotNullDescriptor> notNullsAbove(
+            String column, TableDescriptor table, Schema schema) {
+        return parents(table, schema).stream()
+                .map(parent -> parent.notNullOn(column))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     public static List<CheckDescriptor> inheritableChecks(TableDescriptor table) {

@@ -72,6 +72,11 @@ public final class Schema {
 
         Collection<SystemView> all();
 
+        /// The views of a database that presents itself as that version.
+        default SystemViews in(PostgresVersion version) {
+            return this;
+        }
+
         default @Nullable SystemView find(long oid) {
             return all().stream().filter(view -> view.oid() == oid).findAny().orElse(null);
         }
@@ -100,7 +105,7 @@ public final class Schema {
         this.temporary = temporary;
         this.objects = objects;
         this.recorder = recorder;
-        this.systemViews = catalog.systemViews();
+        this.systemViews = catalog.systemViews().in(catalog.postgresVersionOf(databaseOid));
         this.temporaryNamespace =
                 temporary.namespaces().isEmpty()
                         ? null
@@ -305,15 +310,15 @@ public final class Schema {
     }
 
     public PostgresVersion postgresVersion() {
-return catalog.postgresVersionOf(databaseOid);
-}
+        return catalog.postgresVersionOf(databaseOid);
+    }
 
-/// Whether the database presents itself as a version of PostgreSQL with that behaviour.
-public boolean has(Difference difference) {
-return postgresVersion().has(difference);
-}
+    /// Whether the database presents itself as a version of PostgreSQL with that behaviour.
+    public boolean has(Difference difference) {
+        return postgresVersion().has(difference);
+    }
 
-/// The locale of its default collation; null for the order of code points.
+    /// The locale of its default collation; null for the order of code points.
     public @Nullable IcuLocale defaultLocale() {
         DatabaseDescriptor database = catalog.database(databaseOid);
         return database == null ? null : database.locale().locale();

@@ -166,6 +166,7 @@ public record SchemaIndex(
         if (descriptor instanceof TableDescriptor table) {
             table.indexes().forEach(index -> oids.add(index.oid()));
             table.checks().forEach(check -> oids.add(check.oid()));
+            table.notNulls().forEach(each -> oids.add(each.oid()));
             table.triggers().forEach(trigger -> oids.add(trigger.oid()));
             table.rowSecurity().policies().forEach(policy -> oids.add(policy.oid()));
             table.foreignKeys().forEach(key -> oids.add(key.oid()));
@@ -294,6 +295,7 @@ public record SchemaIndex(
                 }
             }
             table.checks().forEach(check -> name(Kind.CONSTRAINT, table.schema(), check.name()));
+            table.notNulls().forEach(each -> name(Kind.CONSTRAINT, table.schema(), each.name()));
             table.foreignKeys().forEach(key -> name(Kind.CONSTRAINT, table.schema(), key.name()));
             table.triggers().stream()
                     .filter(trigger -> trigger.constraint() != null)

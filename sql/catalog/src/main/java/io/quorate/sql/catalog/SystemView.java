@@ -167,6 +167,7 @@ public record SystemView(
     ///
     /// @param text what was sent
     /// @param micros when; microseconds since 2000-01-01 UTC
+    /// @param resultOids the types of its columns; null if it returns no rows
     /// @param fromSql whether PREPARE made it, and not a message of the protocol
     /// @param genericPlans how many runs had the plan for all values
     /// @param customPlans how many had one for theirs
@@ -175,6 +176,7 @@ public record SystemView(
             String text,
             long micros,
             List<Long> parameterOids,
+            @Nullable List<Long> resultOids,
             boolean fromSql,
             long genericPlans,
             long customPlans) {}

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.MaterializedQuery;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.TablePlacement;
@@ -50,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rowsChangedIn the last version whose transaction also changed rows, under an exclusive lock; 0 for none
 /// @param modifiersChecked whether the upgrade need not look for columns that an earlier release made too narrow
 /// @param isReference whether every node keeps a copy of it
+/// @param notNulls one for each NOT NULL column if its database names those constraints; otherwise empty
 public record TableDescriptor(
         long oid,
         String schema,
@@ -74,7 +76,8 @@ public record TableDescriptor(
         List<Long> disabledForeignKeys,
         int rowsChangedIn,
         boolean modifiersChecked,
-        boolean isReference)
+        boolean isReference,
+        List<NotNullDescriptor> notNulls)
         implements Relation, CatalogObject.InSchema {
 
     /// A table's row type has the table's oid, and arrays of it that oid plus this.
@@ -84,6 +87,7 @@ public record TableDescriptor(
         columns = List.copyOf(columns);
         secondary = List.copyOf(secondary);
         checks = List.copyOf(checks);
+        notNulls = List.copyOf(notNulls);
         foreignKeys = List.copyOf(foreignKeys);
         disabledForeignKeys = List.copyOf(disabledForeignKeys);
         triggers = List.copyOf(triggers);
@@ -269,9 +273,49 @@ public record TableDescriptor(
         return null;
     }
 
-    /// Whether a CHECK or FOREIGN KEY has that oid.
+    /// Null if the column is missing, takes nulls, or has a NOT NULL without a name.
+    public @Nullable NotNullDescriptor notNullOn(String columnName) {
+        ColumnDescriptor column = column(columnName);
+        return column == null
+                ? null
+                : notNulls.stream()
+                        .filter(each -> each.columnId() == column.id())
+                        .findAny()
+                        .orElse(null);
+    }
+
+    public @Nullable NotNullDescriptor notNullNamed(String constraint) {
+        return notNulls.stream()
+                .filter(each -> each.name().equals(constraint))
+                .findAny()
+                .orElse(null);
+    }
+
+    public ColumnDescriptor columnOf(NotNullDescriptor notNull) {
+        return columns.get(positionOf(notNull.columnId()));
+    }
+
+    /// The next version, which accepts the same writers.
+    public TableDescriptor withNotNulls(List<NotNullDescriptor> newNotNulls) {
+        return sameVersion()
+                .set(TableDescriptor::notNulls)
+                .to(newNotNulls)
+                .build()
+                .compatibleWith(this);
+    }
+
+    /// With `changed` in place of the one that has its oid.
+    public TableDescriptor withNotNull(NotNullDescriptor changed) {
+        return withNotNulls(
+                notNulls.stream()
+                        .map(each -> each.oid() == changed.oid() ? changed : each)
+                        .toList());
+    }
+
+    /// Whether a CHECK, NOT NULL or FOREIGN KEY has that oid.
     boolean hasConstraint(long constraintOid) {
         return checks.stream().anyMatch(check -> check.oid() == constraintOid)
+                || notNulls.stream().anyMatch(each -> each.oid() == constraintOid)
                 || foreignKeys.stream().anyMatch(key -> key.oid() == constraintOid);
     }
 
@@ -510,6 +554,7 @@ public record TableDescriptor(
 
     public boolean hasConstraint(String name) {
         return checks().stream().anyMatch(check -> check.name().equals(name))
+                || notNullNamed(name) != null
                 || foreignKeys().stream().anyMatch(key -> key.name().equals(name))
                 || indexes().stream().anyMatch(index -> name.equals(index.constraint()));
     }
@@ -522,6 +567,7 @@ public record TableDescriptor(
                 .map(TableDescriptor::primary, old -> old.renumbered(ids))
                 .mapEach(TableDescriptor::secondary, each -> each.renumbered(ids))
                 .mapEach(TableDescriptor::checks, each -> each.renumbered(ids))
+                .mapEach(TableDescriptor::notNulls, each -> each.renumbered(ids))
                 .mapEach(TableDescriptor::foreignKeys, each -> each.renumbered(ids))
                 .mapEach(TableDescriptor::disabledForeignKeys, ids::id)
                 .mapEach(TableDescriptor::triggers, each -> each.renumbered(ids))

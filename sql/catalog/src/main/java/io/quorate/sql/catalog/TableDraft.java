@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.MaterializedQuery;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.TablePlacement;
@@ -51,7 +52,8 @@ public final class TableDraft {
                         List.of(),
                         0,
                         false,
-                        false));
+                        false,
+                        List.of()));
     }
 
     TableDraft(TableDescriptor previous) {
@@ -162,6 +164,9 @@ public final class TableDraft {
         if (!built.inheritance().equals(Inheritance.NONE)) {
             built = table.set(TableDescriptor::inheritance).to(trimmedInheritance(built)).build();
         }
+        if (!built.notNulls().isEmpty()) {
+            built = table.set(TableDescriptor::notNulls).to(trimmedNotNulls(built)).build();
+        }
         Check.that(built.primary() != UNSET, "a table has a primary index");
         int next = built.nextColumnId();
         for (ColumnDescriptor column : built.columns()) {
@@ -170,6 +175,14 @@ public final class TableDraft {
         return next == built.nextColumnId()
                 ? built
                 : RecordCopy.of(built).set(TableDescriptor::nextColumnId).to(next).build();
+    }
+
+    /// A NOT NULL constraint goes with its column, or with the column's flag.
+    private static List<NotNullDescriptor> trimmedNotNulls(TableDescriptor table) {
+        return table.notNulls().stream()
+                .filter(each ->
+                        table.positionOf(each.columnId()) >= 0 && table.columnOf(each).notNull())
+                .toList();
     }
 
     private static Inheritance trimmedInheritance(TableDescriptor table) {

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.catalog.reference.Reference.Target;
@@ -45,6 +46,7 @@ record TableReferences(TableDescriptor table, References out) {
         table.visibleColumns().forEach(this::addColumn);
         (table.hasHiddenRowId() ? table.secondary() : table.indexes()).forEach(this::addIndex);
         table.checks().forEach(this::addCheck);
+        table.notNulls().forEach(this::addNotNull);
         table.foreignKeys().forEach(this::addForeignKey);
         table.triggers().forEach(trigger -> out.ofTrigger(table.oid(), trigger));
         table.rowSecurity().policiesByOid().forEach(this::addPolicy);
@@ -130,6 +132,13 @@ record TableReferences(TableDescriptor table, References out) {
         out.onExpression(self, check.expressionSql());
         out.add(self, new Reference.Columns(check.expressionSql(), true), Type.AUTOMATIC);
         out.add(self, new Reference.Columns(check.expressionSql(), false), Type.NORMAL);
+    }
+
+    private void addNotNull(NotNullDescriptor notNull) {
+        out.add(
+                address(CommentTarget.CONSTRAINT, notNull.oid()),
+                relation(table.oid(), notNull.columnId()),
+                Type.AUTOMATIC);
     }
 
     private void addForeignKey(ForeignKeyDescriptor key) {

@@ -75,7 +75,8 @@ final class AlterPasses {
                     Pass.DROPS;
             case AlterAction.AlterType _ -> Pass.TYPES;
             case AlterAction.AddColumn _ -> Pass.NEW_COLUMNS;
-            case AlterAction.SetNotNull _ -> Pass.NOT_NULL;
+            case AlterAction.SetNotNull _, AlterAction.AddConstraint(Constraint.NotNullOn _, _) ->
+                    Pass.NOT_NULL;
             case AlterAction.AddConstraint(Constraint.Key key, _) ->
                     key.usingIndex() == null ? Pass.NEW_INDEXES : Pass.ADOPTED_INDEXES;
             case AlterAction.AddConstraint(Constraint.Exclude _, _) -> Pass.NEW_INDEXES;

@@ -9,9 +9,9 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
-import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.ddl.policy.PolicyChanges;
@@ -21,6 +21,7 @@ import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -28,7 +29,6 @@ import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /// COMMENT ON objects and their parts.
 final class Comments {
@@ -38,6 +38,7 @@ final class Comments {
         SchemaTransaction changes = session.changes();
         Schema schema = changes.known();
         if (statement.kind() == ObjectKind.CONSTRAINT
+                && !schema.has(Difference.NAMED_NOT_NULL)
                 && namesNotNull(statement.name(), schema, session)) {
             session.notice("01000", "a comment on a NOT NULL constraint is not kept");
             return;
@@ -213,7 +214,7 @@ final class Comments {
         Relation relation = owner(name, schema, session);
         Long oid =
                 relation instanceof TableDescriptor table
-                        ? constraintOid(table, name.last())
+                        ? ConstraintChanges.constraintsOf(table).get(name.last())
                         : null;
         if (oid == null) {
             throw new QuorateException(
@@ -225,25 +226,6 @@ final class Comments {
                             + "\" does not exist");
         }
         return new CommentTarget(CommentTarget.CONSTRAINT, oid, 0);
-    }
-
-    private static @Nullable Long constraintOid(TableDescriptor table, String name) {
-        for (CheckDescriptor check : table.checks()) {
-            if (check.name().equals(name)) {
-                return check.oid();
-            }
-        }
-        for (ForeignKeyDescriptor key : table.foreignKeys()) {
-            if (key.name().equals(name)) {
-                return key.oid();
-            }
-        }
-        for (IndexDescriptor index : table.indexes()) {
-            if (name.equals(index.constraint())) {
-                return index.oid();
-            }
-        }
-        return null;
     }
 
     /// The relation that a part's name begins with.

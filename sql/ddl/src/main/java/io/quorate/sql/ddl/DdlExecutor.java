@@ -44,6 +44,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.ddl.table.DeclaredNotNulls;
 import io.quorate.sql.ddl.table.ExclusionChanges;
 import io.quorate.sql.ddl.table.HashSharding;
 import io.quorate.sql.ddl.table.IdBlock;
@@ -205,7 +206,11 @@ public final class DdlExecutor {
         ExclusionChanges exclusions = new ExclusionChanges(indexes, session);
         builder.exclusions()
                 .forEach(each -> exclusions.add(each, TableChanges.current(changes, bound)));
-        copied.forEach(like -> like.copyComments(bound, changes));
+        DeclaredNotNulls notNulls = new DeclaredNotNulls();
+        statement.elements().forEach(notNulls::add);
+        copied.forEach(like -> like.copyTo(notNulls));
+        notNulls.applyTo(bound, changes);
+        copied.forEach(like -> like.copyComments(TableChanges.current(changes, bound), changes));
         copied.forEach(like -> like.copyExpressionIndexes(bound, indexes, session));
         return TableChanges.current(changes, bound);
     }

@@ -108,8 +108,9 @@ final class SessionParts implements AutoCloseable {
                     ClusterSettings.valueOf(name, services.schemas().catalog(), login.database());
             return value != null ? value : services.logSettings().ownValue(name);
         });
-        settings.readPostgresVersionFrom(() -> services.schemas().catalog().postgresVersionOf(login.database()));
-transactions = newTransactions(services, login, settings, memory);
+        settings.readPostgresVersionFrom(
+                () -> services.schemas().catalog().postgresVersionOf(login.database()));
+        transactions = newTransactions(services, login, settings, memory);
         notices.undoOnRetry(transactions.undo());
         SessionPositions positions =
                 new SessionPositions(

@@ -118,7 +118,11 @@ record Answers(CatalogNames names, Definitions definitions) {
             case "pg_relation_is_publishable" ->
                     PublicationCatalogs.isPublishable(names.schema(), oid(arguments));
             case "pg_get_publication_tables" ->
-                    PublicationCatalogs.targets(names.schema(), text(arguments, 0));
+                    PublicationCatalogs.targets(
+                            names.schema(),
+                            arguments[0] instanceof SqlArray several
+                                    ? Arrays.stream(several.toArray()).map(String::valueOf).toList()
+                                    : List.of(text(arguments, 0)));
             case "pg_get_replica_identity_index" ->
                     PublicationCatalogs.identityIndex(names.schema(), oid(arguments));
             case "pg_get_partition_constraintdef" ->

@@ -306,6 +306,9 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
                                             ErrorCode.INVALID_PARAMETER_VALUE,
                                             "unrecognized objtype abbreviation: " + letter);
                         };
+        if (kind == Kind.TABLE) {
+            grants = Acls.listedOnTable(schema, owner, grants);
+        }
         return SqlArray.of(
                 SqlType.TEXT, grants.stream().map(grant -> Acls.item(schema, grant)).toList());
     }

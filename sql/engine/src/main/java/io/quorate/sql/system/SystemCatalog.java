@@ -4,6 +4,7 @@ import io.quorate.common.metrics.Metrics;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.session.service.CatalogFunctions;
 import io.quorate.sql.system.cluster.ClusterFamily;
@@ -47,6 +48,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +58,14 @@ import org.jspecify.annotations.Nullable;
 /// family of its kind. To add a relation add it to the file; to fill it, register its content with
 /// the family.
 public final class SystemCatalog {
-    private final Map<String, SystemView> views = new TreeMap<>();
-    private final Map<Long, SystemView> viewsByOid = new TreeMap<>();
+    /// Built when a database first needs them.
+    private final Map<PostgresVersion, Views> byVersion = new ConcurrentHashMap<>();
+
+    private final Metrics metrics;
+    private final Functions functions;
+    private final ViewCache cache;
+    private final List<SystemView> more;
+    private final Consumer<Contents> stored;
     private final RoutineNames routines;
 
     private final Binder binder;
@@ -74,10 +82,25 @@ public final class SystemCatalog {
             Consumer<Contents> stored) {
         binder = new Binder(functions);
         routines = new RoutineNames(functions);
-        add(MetricsView.of(metrics));
+        cache = new ViewCache(metrics, cacheBytesMax);
+        this.metrics = metrics;
+        this.functions = functions;
+        this.more = more;
+        this.stored = stored;
+    }
 
-        List<Shape> shapes = new ArrayList<>(Shape.read(Schema.PG_CATALOG));
-        shapes.addAll(Shape.read(Oids.INFORMATION_SCHEMA));
+    public Schema.SystemViews views() {
+        return viewsOf(PostgresVersion.DEFAULT);
+    }
+
+    private Views viewsOf(PostgresVersion version) {
+        return byVersion.computeIfAbsent(version, this::build);
+    }
+
+    private Views build(PostgresVersion version) {
+
+        List<Shape> shapes = new ArrayList<>(Shape.read(Schema.PG_CATALOG, version));
+        shapes.addAll(Shape.read(Oids.INFORMATION_SCHEMA, version));
         // Listed, the views of quorate_internal would be a user's for pg_dump and other tools.
         more.stream()
                 .filter(view -> !view.schema().equals(Oids.INTERNAL_SCHEMA))
@@ -96,11 +119,12 @@ public final class SystemCatalog {
                                         context.schema(),
                                         context.searchPath().get(),
                                         context.format().get()),
-                        new ViewCache(metrics, cacheBytesMax));
+                        cache);
         TypeTable types = new TypeTable();
         RoleFamily.register(contents);
         new ClassFamily(
                         shapes,
+                        version,
                         types,
                         schema -> definitions(schema, List.of(), SessionFormat.DEFAULT))
                 .register(contents);
@@ -130,33 +154,43 @@ public final class SystemCatalog {
         new InformationColumns(shapes).register(contents);
         InformationPrivileges.register(contents);
         InformationRoutines.register(contents);
-        shapes.forEach(shape -> add(contents.view(shape)));
-        more.forEach(this::add);
+        Views views = new Views();
+        views.add(MetricsView.of(metrics));
+        shapes.forEach(shape -> views.add(contents.view(shape)));
+        more.forEach(views::add);
         contents.checkAllUsed();
+        return views;
     }
 
-    private void add(SystemView view) {
-        views.put(view.schema() + "." + view.name(), view);
-        viewsByOid.put(view.oid(), view);
-    }
+    /// The system relations of one version of PostgreSQL.
+    private final class Views implements Schema.SystemViews {
+        private final Map<String, SystemView> byName = new TreeMap<>();
+        private final Map<Long, SystemView> byOid = new TreeMap<>();
 
-    public Schema.SystemViews views() {
-        return new Schema.SystemViews() {
-            @Override
-            public @Nullable SystemView find(String schema, String name) {
-                return views.get(schema + "." + name);
-            }
+        void add(SystemView view) {
+            byName.put(view.schema() + "." + view.name(), view);
+            byOid.put(view.oid(), view);
+        }
 
-            @Override
-            public @Nullable SystemView find(long oid) {
-                return viewsByOid.get(oid);
-            }
+        @Override
+        public @Nullable SystemView find(String schema, String name) {
+            return byName.get(schema + "." + name);
+        }
 
-            @Override
-            public Collection<SystemView> all() {
-                return Collections.unmodifiableCollection(views.values());
-            }
-        };
+        @Override
+        public @Nullable SystemView find(long oid) {
+            return byOid.get(oid);
+        }
+
+        @Override
+        public Collection<SystemView> all() {
+            return Collections.unmodifiableCollection(byName.values());
+        }
+
+        @Override
+        public Schema.SystemViews in(PostgresVersion version) {
+            return viewsOf(version);
+        }
     }
 
     public CatalogFunctions functions() {

@@ -13,10 +13,12 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// With `-Dquorate.record=a,b`, runs the session scripts `a.txt` and `b.txt` on PostgreSQL and writes its
 /// answer under each statement that has no `----` yet. Existing answers stay. A script that begins with
-/// `# PostgreSQL 18` runs on that version.
+/// `# PostgreSQL 18` or `# Database: POSTGRES_VERSION 18` runs on that version.
 @EnabledIfSystemProperty(named = "quorate.record", matches = ".+")
 @DefaultTier
 class ScriptRecordingTest {
+    private static final String AS_18 = "# Database: POSTGRES_VERSION 18";
+
     @Test
     void recordsMissingAnswers() throws IOException, InterruptedException {
         Path inModule = Path.of("src/test/resources/sessions");
@@ -38,14 +40,15 @@ class ScriptRecordingTest {
     }
 
     private static int majorOf(Path script) throws IOException {
-        return Files.readString(script).startsWith("# PostgreSQL 18")
+        String text = Files.readString(script);
+        return text.startsWith("# PostgreSQL 18") || text.startsWith(AS_18)
                 ? 18
                 : PostgresServer.REFERENCE;
     }
 
     private static PostgresConnection connect(PostgresServer server, String firstLine)
             throws IOException {
-        if (!firstLine.startsWith("# Database:")) {
+        if (!firstLine.startsWith("# Database:") || firstLine.equals(AS_18)) {
             return server.connect();
         }
         try (PostgresConnection first = server.connect()) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.parse;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Constraint;
@@ -191,7 +192,14 @@ final class AlterActions {
         tokens.next();
         if (tokens.accept("constraint")) {
             Name name = tokens.name();
-            return new AlterAction.AlterConstraint(name, grammar.constraints.deferral(), position);
+            if (tokens.accept("inherit")) {
+                return new AlterAction.Unsupported("ALTER CONSTRAINT INHERIT", position);
+            }
+            boolean keepsDeferral =
+                    tokens.acceptWord("enforced")
+                            && !tokens.atAny("not", "deferrable", "initially");
+            return new AlterAction.AlterConstraint(
+                    name, keepsDeferral ? null : grammar.constraints.deferral(), position);
         }
         tokens.accept("column");
         if (tokens.at(TokenKind.INTEGER)) {
@@ -243,6 +251,13 @@ final class AlterActions {
         }
         if (tokens.accept("not", "null")) {
             return new AlterAction.SetNotNull(column, position);
+        }
+        if (tokens.at("expression")) {
+            throw Tokens.refusal(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "SET EXPRESSION is not supported",
+                            position)
+                    .withHint("Drop the column, and add it again.");
         }
         if (tokens.accept("statistics")) {
             return new AlterAction.ColumnHint(column, "statistics " + statisticsTarget(), position);

@@ -1,5 +1,6 @@
 package io.quorate.sql.parse;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Name;
@@ -306,6 +307,13 @@ final class AlterStatements {
             return new DomainAction.DropNotNull();
         }
         if (tokens.accept("add")) {
+            if (tokens.at("not", "null") || (tokens.at("constraint") && tokens.peek(2).is("not"))) {
+                throw Tokens.refusal(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "ADD NOT NULL on a domain is not supported",
+                                tokens.position())
+                        .withHint("Use SET NOT NULL.");
+            }
             return new DomainAction.AddConstraint(grammar.constraints.ofTable());
         }
         if (tokens.accept("validate", "constraint")) {

@@ -139,7 +139,12 @@ public final class RowTypes {
                                     new Field("reset_val", SqlType.TEXT),
                                     new Field("sourcefile", SqlType.TEXT),
                                     new Field("sourceline", SqlType.INT4),
-                                    new Field("pending_restart", SqlType.BOOL))));
+                                    new Field("pending_restart", SqlType.BOOL))),
+                    new Anonymous(
+                            "sequence_data",
+                            List.of(
+                                    new Field("last_value", SqlType.INT8),
+                                    new Field("is_called", SqlType.BOOL))));
 
     private static final Map<Integer, List<Field>> FIELDS =
             Map.of(

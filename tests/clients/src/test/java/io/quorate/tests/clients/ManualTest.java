@@ -13,6 +13,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks the README and the manual against the product: examples run, and links lead somewhere.
@@ -64,12 +66,20 @@ class ManualTest {
         }
     }
 
-    @Test
-    void missingFeaturesFailAsListed() throws Exception {
-        Path page = ROOT.resolve("docs/compatibility.md");
+    @ParameterizedTest
+    @CsvSource({"compatibility.md, 15", "postgresql-18.md, 18"})
+    void missingFeaturesFailAsListed(String name, int version) throws Exception {
+        Path page = ROOT.resolve("docs").resolve(name);
+        String database = "missing" + version;
+        try (Connection connection = cluster.connect()) {
+            Rows.execute(
+                    connection, "CREATE DATABASE " + database + " POSTGRES_VERSION " + version);
+        }
         List<MatchResult> rows = find(REFUSAL, page);
         List<String> wrong = new ArrayList<>();
-        try (Connection connection = cluster.connect();
+        try (Connection connection =
+                        cluster.connect(
+                                cluster.url().replace("/quorate", "/" + database), Map.of());
                 Statement statement = connection.createStatement()) {
             runExamples(statement, page, "missing");
             connection.setAutoCommit(false);

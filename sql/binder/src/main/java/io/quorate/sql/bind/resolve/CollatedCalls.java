@@ -111,6 +111,7 @@ public record CollatedCalls(Binding binding) {
                                     call)
                             : call;
             case "width_bucket" -> overKeys(call, locales.ofOrder(sides, position));
+            case "array_sort" -> sortedByKeys(call, locales.ofOrder(sides, position), position);
             case "jsonb_cmp" -> overJsonKeys(call, locales.ofOrder(sides, position));
             case "array_position", "array_positions" ->
                     overKeys(call, locales.ofEquality(sides, position));
@@ -146,6 +147,19 @@ public record CollatedCalls(Binding binding) {
                                 arguments.stream().map(Expr::type).toList(),
                                 call.type());
         return new Expr.Call(Callee.of(Objects.requireNonNull(function)), arguments);
+    }
+
+    /// `array_sort` over keys from which the strings can be read back.
+    private Expr sortedByKeys(Expr.Call call, ValueLocales locales, int position) {
+        if (locales.isEmpty()) {
+            return call;
+        }
+        if (!Collation.appliesTo(call.type())) {
+            throw Errors.unsupported("array_sort of rows or jsonb with an ICU collation", position);
+        }
+        Expr[] arguments = call.children().toArray(Expr[]::new);
+        arguments[0] = CollatedExprs.reversibleKey(arguments[0], locales);
+        return CollatedExprs.valueOf(builtIn("array_sort", arguments), call.type());
     }
 
     /// `jsonb_cmp` over documents that are the hexadecimal digits of the keys.

@@ -21,9 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class DatabaseCodec {
     private static final int VERSION = 1;
 
-/// Of a database that has another [PostgresVersion] than the default, from cluster version 5 on.
-private static final int WITH_POSTGRES_VERSION = 2;
-
+    /// Of a database that has another [PostgresVersion] than the default, from cluster version 5 on.
+    private static final int WITH_POSTGRES_VERSION = 2;
 
     private static final Codec<Replication.Identity> IDENTITY =
             Codecs.record(Replication.Identity.class).with("kind", PartCodecs.LETTER);
@@ -46,15 +45,20 @@ private static final int WITH_POSTGRES_VERSION = 2;
                     .with("extensions", Codecs.list(EXTENSION))
                     .without("searchConfigurations", List.of())
                     .without("replication", Replication.NONE)
-                    .without("locale", DatabaseLocale.C).without("postgresVersion", PostgresVersion.DEFAULT);
+                    .without("locale", DatabaseLocale.C)
+                    .without("postgresVersion", PostgresVersion.DEFAULT);
 
     private DatabaseCodec() {}
 
     /// @param database null for the row that hides a dropped initial database
     public static ByteSlice write(@Nullable DatabaseDescriptor database) {
         ByteWriter out = new ByteWriter(64);
-        if (database == null || database.postgresVersion() == PostgresVersion.DEFAULT) {out.putByte(VERSION);} else {
-out.putByte(WITH_POSTGRES_VERSION); out.putByte(database.postgresVersion().major());}
+        if (database == null || database.postgresVersion() == PostgresVersion.DEFAULT) {
+            out.putByte(VERSION);
+        } else {
+            out.putByte(WITH_POSTGRES_VERSION);
+            out.putByte(database.postgresVersion().major());
+        }
         out.putBoolean(database != null);
         if (database == null) {
             return out.toSlice();
@@ -79,9 +83,14 @@ out.putByte(WITH_POSTGRES_VERSION); out.putByte(database.postgresVersion().major
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();
         if (version != VERSION && version != WITH_POSTGRES_VERSION) {
-            throw new CorruptBytes("a database of version " + version + ", this release reads 1 and 2"); }
-PostgresVersion presented = version == VERSION ? PostgresVersion.DEFAULT : PostgresVersion.of(in.getByte());
-if (presented == null) { throw new CorruptBytes("a database with an unknown version of PostgreSQL"); }
+            throw new CorruptBytes(
+                    "a database of version " + version + ", this release reads 1 and 2");
+        }
+        PostgresVersion presented =
+                version == VERSION ? PostgresVersion.DEFAULT : PostgresVersion.of(in.getByte());
+        if (presented == null) {
+            throw new CorruptBytes("a database with an unknown version of PostgreSQL");
+        }
         if (!in.getBoolean()) {
             return null;
         }

@@ -67,6 +67,9 @@ public final class DescriptorCodec {
     /// Of a reference table, from cluster version 5 on.
     private static final int WITH_REFERENCE = 22;
 
+    /// Of a table with named NOT NULL constraints, from cluster version 5 on.
+    private static final int WITH_NOT_NULLS = 23;
+
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
 
@@ -206,11 +209,17 @@ public final class DescriptorCodec {
         if (version >= WITH_REFERENCE) {
             out.putBoolean(table.isReference());
         }
+        if (version >= WITH_NOT_NULLS) {
+            PartCodecs.NOT_NULLS.write(table.notNulls(), out);
+        }
         return out.toSlice();
     }
 
     /// The oldest version that has all parts of the table.
     private static int versionOf(TableDescriptor table) {
+        if (!table.notNulls().isEmpty()) {
+            return WITH_NOT_NULLS;
+        }
         if (table.isReference()) {
             return WITH_REFERENCE;
         }
@@ -296,7 +305,8 @@ public final class DescriptorCodec {
                 version >= WITH_DISABLED_KEYS ? readList(in, ByteReader::getVarLong) : List.of(),
                 version >= WITH_CHANGED_ROWS ? in.getVarInt() : 0,
                 version >= WITH_CHECKED_MODIFIERS && in.getBoolean(),
-                version >= WITH_REFERENCE && in.getBoolean());
+                version >= WITH_REFERENCE && in.getBoolean(),
+                version >= WITH_NOT_NULLS ? PartCodecs.NOT_NULLS.read(in) : List.of());
     }
 
     public static ByteSlice write(ViewDescriptor view) {
@@ -419,12 +429,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_REFERENCE) {
+        if (version < 1 || version > WITH_NOT_NULLS) {
             throw new CorruptBytes(
                     "a descriptor of version "
                             + version
                             + ", this release reads 1 to "
-                            + WITH_REFERENCE);
+                            + WITH_NOT_NULLS);
         }
         return version;
     }

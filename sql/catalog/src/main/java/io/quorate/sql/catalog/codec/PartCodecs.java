@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.ViewDescriptor.CheckOption;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Deferral;
 import io.quorate.sql.catalog.part.IndexAttribute;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.StoredQuery;
@@ -54,6 +55,8 @@ final class PartCodecs {
     static final Codec<RowSecurity> ROW_SECURITY =
             Codecs.record(RowSecurity.class).with("policies", Codecs.list(POLICY));
     static final Codec<TablePlacement> PLACEMENT = Codecs.of(TablePlacement.class);
+
+    static final Codec<List<NotNullDescriptor>> NOT_NULLS = Codecs.list(NotNullDescriptor.class);
 
     private PartCodecs() {}
 

@@ -12,6 +12,15 @@ public enum Difference {
     /// `pg_subscription.substream` is a letter instead of a boolean.
     STREAMING_MODE_LETTER(16),
 
+    /// `pgoutput` takes protocol 4, `streaming 'parallel'` and `origin`, which subscribers then send.
+    PARALLEL_STREAMING(16),
+
+    /// The catalogs list the published columns of a table even if its publication has no column list.
+    PUBLISHED_COLUMNS_LISTED(16),
+
+    /// `information_schema.check_constraints` puts no further parentheses around a condition.
+    BARE_CHECK_CLAUSE(17),
+
     /// `pg_attribute.attstattarget` is null instead of -1 for the default.
     NULL_STATISTICS_TARGET(17),
 

@@ -59,7 +59,7 @@ public final class CatalogVersions {
             addLocale(database.locale().locale());
             required.addIf(database.locale().appliesToPaths(), ClusterFeature.JSON_PATH_CLASSES);
             addObject(database);
-database.embedded().forEach(this::addObject);
+            database.embedded().forEach(this::addObject);
         }
         for (SchemaObjects objects : catalog.scopes().values()) {
             objects.all().forEach(this::addObject);
@@ -68,8 +68,11 @@ database.embedded().forEach(this::addObject);
 
     private void addObject(CatalogObject object) {
         switch (object) {
-            case DatabaseDescriptor database -> required.addIf(database.postgresVersion() != PostgresVersion.DEFAULT, ClusterFeature.POSTGRES_VERSIONS);
-case TableDescriptor table -> add(table);
+            case DatabaseDescriptor database ->
+                    required.addIf(
+                            database.postgresVersion() != PostgresVersion.DEFAULT,
+                            ClusterFeature.POSTGRES_VERSIONS);
+            case TableDescriptor table -> add(table);
             case ViewDescriptor view -> add(view);
             case CollationDescriptor collation -> add(collation.collation());
             case TypeDescriptor type -> add(type);
@@ -95,6 +98,7 @@ case TableDescriptor table -> add(table);
         table.collations().forEach(this::add);
         required.addIf(table.rowsChangedIn() != 0, ClusterFeature.ROWS_CHANGED_WITH_SCHEMA);
         required.addIf(table.modifiersChecked(), ClusterFeature.CHECKED_MODIFIERS);
+        required.addIf(!table.notNulls().isEmpty(), ClusterFeature.POSTGRES_VERSIONS);
         required.addIf(table.isReference(), ClusterFeature.REFERENCE_TABLES);
         required.addIf(
                 table.secondary().stream()

@@ -99,21 +99,29 @@ final class DatabaseOptions {
         Option allows = options.get("allow_connections");
         Option isTemplate = options.get("is_template");
         Option version = options.get("postgres_version");
-return database.with(version == null ? database.postgresVersion() : versionOf(version)).withOptions(
-                limit == null ? database.connectionLimit() : limitOf(limit),
-                allows == null ? database.allowsConnections() : allows.flag(),
-                isTemplate == null ? database.isTemplate() : isTemplate.flag());
+        return database.with(version == null ? database.postgresVersion() : versionOf(version))
+                .withOptions(
+                        limit == null ? database.connectionLimit() : limitOf(limit),
+                        allows == null ? database.allowsConnections() : allows.flag(),
+                        isTemplate == null ? database.isTemplate() : isTemplate.flag());
     }
 
     private static PostgresVersion versionOf(Option option) {
-PostgresVersion version = option.text().matches("[0-9]{1,9}") ? PostgresVersion.of(Integer.parseInt(option.text())) : null;
-if (version == null) {
-throw error(ErrorCode.INVALID_PARAMETER_VALUE, "invalid value for postgres_version: \"" + option.text() + "\"", option).withHint("Valid values are 15 and 18.");
-}
-return version;
-}
+        PostgresVersion version =
+                option.text().matches("[0-9]{1,9}")
+                        ? PostgresVersion.of(Integer.parseInt(option.text()))
+                        : null;
+        if (version == null) {
+            throw error(
+                            ErrorCode.INVALID_PARAMETER_VALUE,
+                            "invalid value for postgres_version: \"" + option.text() + "\"",
+                            option)
+                    .withHint("Valid values are 15 and 18.");
+        }
+        return version;
+    }
 
-private static int limitOf(Option option) {
+    private static int limitOf(Option option) {
         if (!option.text().matches("-?[0-9]{1,9}")) {
             throw error(
                     ErrorCode.SYNTAX_ERROR, "connection_limit requires an integer value", option);

@@ -8,6 +8,8 @@ import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.dependency.SystemRelationUses;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.subscription.SubscriptionChanges;
@@ -75,6 +77,7 @@ public final class Databases {
         DatabaseDescriptor database =
                 options.applyTo(copy.descriptor(meta.allocateIds(1), name))
                         .with(options.locale(catalog.schema(template.oid()), session));
+        requirePortable(template.with(database.postgresVersion()));
         changes.put(database);
         Name owner = options.owner();
         if (owner != null) {
@@ -91,7 +94,16 @@ public final class Databases {
                     ErrorCode.INVALID_PARAMETER_VALUE,
                     "cannot disallow connections for current database");
         }
+        requirePortable(database);
         session.changes().put(database);
+    }
+
+    /// Throws unless the objects of a database keep their meaning with this descriptor's version of PostgreSQL.
+    private void requirePortable(DatabaseDescriptor changed) {
+        Catalog catalog = session.changes().catalog();
+        Schema old = catalog.schema(changed.oid());
+        new SystemRelationUses(old, catalog.with(changed).schema(changed.oid()))
+                .requirePortable(old.all());
     }
 
     /// ALTER DATABASE … SET and RESET.

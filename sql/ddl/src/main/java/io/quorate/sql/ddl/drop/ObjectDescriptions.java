@@ -115,6 +115,7 @@ public record ObjectDescriptions(Schema schema, DdlSession session) {
         } else {
             TableDescriptor table = tableOf(holder);
             table.checks().forEach(each -> names.put(each.oid(), each.name()));
+            table.notNulls().forEach(each -> names.put(each.oid(), each.name()));
             table.foreignKeys().forEach(each -> names.put(each.oid(), each.name()));
             table.triggers().forEach(each -> names.put(each.oid(), each.name()));
             table.rowSecurity().policies().forEach(each -> names.put(each.oid(), each.name()));

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.Partitioning.Bound;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -124,6 +125,11 @@ public final class Parentage {
         changes.lock(DdlLock.childrenOf(found), found);
         takeOverTree(table);
         join(current(table), current(found), attach.bound());
+        for (NotNullDescriptor own : table.notNulls()) {
+            if (found.notNullOn(table.columnOf(own).name()) != null) {
+                changes.put(current(table).withNotNull(own.withLocal(false)));
+            }
+        }
     }
 
     private void join(

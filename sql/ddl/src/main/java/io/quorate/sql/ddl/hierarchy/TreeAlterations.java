@@ -6,16 +6,20 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.ddl.table.ConstraintChanges;
+import io.quorate.sql.ddl.table.DeclaredNotNulls;
 import io.quorate.sql.ddl.table.IndexChanges;
+import io.quorate.sql.ddl.table.NotNullConstraints;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -61,6 +65,35 @@ public final class TreeAlterations {
     }
 
     public void apply(List<AlterAction> step, TableDescriptor table) {
+        AlterAction action = step.getFirst();
+        applyToTree(step.stream().map(each -> onColumn(each, table)).toList(), table);
+        boolean isSkipped =
+                action instanceof AlterAction.AddColumn add
+                        && table.column(add.column().name().text()) != null;
+        if (!isSkipped) {
+            DeclaredNotNulls notNulls = new DeclaredNotNulls();
+            notNulls.add(action);
+            notNulls.applyTo(table, changes);
+        }
+    }
+
+    /// Turns ADD and DROP of a NOT NULL constraint into SET and DROP NOT NULL.
+    private static AlterAction onColumn(AlterAction action, TableDescriptor table) {
+        if (action instanceof AlterAction.AddConstraint(Constraint.NotNullOn written, _)) {
+            return new AlterAction.SetNotNull(
+                    NotNullConstraints.columnOf(written), action.position());
+        }
+        NotNullDescriptor dropped =
+                action instanceof AlterAction.DropConstraint drop
+                        ? table.notNullNamed(drop.name().text())
+                        : null;
+        return dropped == null
+                ? action
+                : new AlterAction.DropNotNull(
+                        new Name(table.columnOf(dropped).name(), 0), action.position());
+    }
+
+    private void applyToTree(List<AlterAction> step, TableDescriptor table) {
         if (table.inheritance().equals(Inheritance.NONE) && childrenOf(table).isEmpty()) {
             alter(step, table);
             return;
@@ -71,6 +104,8 @@ public final class TreeAlterations {
             case AlterAction.AlterType _ -> changeTypes(step, table);
             case AlterAction.RenameColumn rename -> renameColumn(rename, table);
             case AlterAction.SetNotNull set -> setNotNull(set, table);
+            case AlterAction.DropNotNull drop when original.has(Difference.NAMED_NOT_NULL) ->
+                    dropNamedNotNull(drop, table);
             case AlterAction.DropNotNull drop -> dropNotNull(drop, table);
             case AlterAction.DropExpression drop -> dropExpression(drop, table);
             case AlterAction.SetDefault _, AlterAction.DropDefault _ ->
@@ -318,6 +353,38 @@ public final class TreeAlterations {
         alterAll(List.of(drop), takeOver(table));
     }
 
+    private void dropNamedNotNull(AlterAction.DropNotNull drop, TableDescriptor table) {
+        NotNullDescriptor notNull = table.notNullOn(drop.column().text());
+        if (notNull != null && inheritsNotNull(drop.column().text(), table)) {
+            throw droppedInherited(notNull.name(), table);
+        }
+        changes.lock(DdlLock.ALTER, Hierarchy.tree(table, changes.known()));
+        takeOver(table);
+        dropWithInherited(drop, table);
+    }
+
+    /// A child keeps a NOT NULL that it declares itself, or has from another parent too.
+    private void dropWithInherited(AlterAction.DropNotNull drop, TableDescriptor table) {
+        String column = drop.column().text();
+        alter(List.of(drop), table);
+        for (TableDescriptor found : childrenOf(table)) {
+            TableDescriptor child = current(found);
+            NotNullDescriptor own = child.notNullOn(column);
+            if (own == null || own.isLocal() || inheritsNotNull(column, child)) {
+                continue;
+            }
+            if (only) {
+                changes.put(child.withNotNull(own.withLocal(true)));
+            } else {
+                dropWithInherited(drop, child);
+            }
+        }
+    }
+
+    private boolean inheritsNotNull(String column, TableDescriptor table) {
+        return !Hierarchy.notNullsAbove(column, table, changes.known()).isEmpty();
+    }
+
     private void dropExpression(AlterAction.DropExpression drop, TableDescriptor table) {
         if (leavesChildrenOut(table)) {
             throw new QuorateException(
@@ -392,9 +459,7 @@ public final class TreeAlterations {
         String name = drop.name().text();
         long oid = ConstraintChanges.oidOf(name, table);
         if (oid != 0 && isInherited(name, table)) {
-            throw invalid(
-                    "cannot drop inherited constraint \"%s\" of relation \"%s\""
-                            .formatted(name, table.name()));
+            throw droppedInherited(name, table);
         }
         boolean isCheck = isHandedDownCheck(name, table);
         if (oid == 0 || !(isCheck || table.isPartitioned())) {
@@ -433,7 +498,8 @@ public final class TreeAlterations {
 
     private void renameConstraint(AlterAction.RenameConstraint rename, TableDescriptor table) {
         String name = rename.from().text();
-        if (!isHandedDownCheck(name, table)) {
+        NotNullDescriptor notNull = table.notNullNamed(name);
+        if (notNull == null && !isHandedDownCheck(name, table)) {
             alter(List.of(rename), table);
             return;
         }
@@ -444,10 +510,17 @@ public final class TreeAlterations {
         }
         List<TableDescriptor> tree = Hierarchy.tree(table, changes.known());
         changes.lock(DdlLock.ALTER, tree);
-        alterAll(List.of(rename), tree);
-        if (tree.stream()
-                .anyMatch(each ->
-                        Hierarchy.parentsWithCheck(name, current(each), changes.known()) > 0)) {
+        // A child's NOT NULL may have a name of its own.
+        alterAll(
+                List.of(rename),
+                tree.stream()
+                        .filter(each -> notNull == null || each.notNullNamed(name) != null)
+                        .toList());
+        if ((notNull != null && inheritsNotNull(table.columnOf(notNull).name(), table))
+                || tree.stream()
+                        .anyMatch(each ->
+                                Hierarchy.parentsWithCheck(name, current(each), changes.known())
+                                        > 0)) {
             throw invalid("cannot rename inherited constraint \"" + name + "\"");
         }
     }
@@ -532,6 +605,12 @@ public final class TreeAlterations {
 
     private TableDescriptor current(TableDescriptor table) {
         return TableChanges.current(changes, table);
+    }
+
+    private static QuorateException droppedInherited(String constraint, TableDescriptor table) {
+        return invalid(
+                "cannot drop inherited constraint \"%s\" of relation \"%s\""
+                        .formatted(constraint, table.name()));
     }
 
     private static QuorateException invalid(String message) {

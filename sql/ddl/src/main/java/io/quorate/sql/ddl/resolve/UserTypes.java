@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.TypeDescriptor.EnumType;
 import io.quorate.sql.catalog.TypeDescriptor.Label;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -257,7 +258,13 @@ public final class UserTypes {
         List<CheckDescriptor> checks = new ArrayList<>();
         for (Constraint constraint : statement.constraints()) {
             switch (constraint) {
-                case Constraint.NotNull _ -> notNull = true;
+                case Constraint.NotNull written -> {
+                    notNull = true;
+                    if (written.name() != null && schema.has(Difference.NAMED_NOT_NULL)) {
+                        session.notice(
+                                "01000", "the name of a domain's NOT NULL constraint is not kept");
+                    }
+                }
                 case Constraint.Null _ -> notNull = false;
                 case Constraint.Default value ->
                         defaultSql = session.definitions().defaultValue(value.value(), name, base);

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TextSearchDescriptor;
+import io.quorate.sql.catalog.dependency.SystemRelationUses;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.PartitionIndex;
@@ -105,6 +106,7 @@ public final class ObjectRestore {
         all.addAll(prerequisites.missing());
         others.addAll(prerequisites.missing());
         all.forEach(locale::checkDefinition);
+        new SystemRelationUses(past, live).requirePortable(all);
         prerequisites.replacedTypes().forEach(locale::checkDefinition);
         securablesOf(all).forEach(roles::requireFormerOwner);
         warnOfSequences(own, selected);

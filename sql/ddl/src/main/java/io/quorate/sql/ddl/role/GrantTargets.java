@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
@@ -51,9 +52,11 @@ final class GrantTargets {
         return grantees;
     }
 
-    /// What ALL PRIVILEGES means in a statement. In a dump of PostgreSQL 17 or later it includes MAINTAIN.
+    /// What ALL PRIVILEGES means in a statement. In a database or dump of PostgreSQL 17 or later it includes MAINTAIN.
     static Set<Right> all(GrantRights statement, Kind kind, DdlSession session) {
-        return statement.revoke() || session.restoresNewerDump()
+        return statement.revoke()
+                        || session.restoresNewerDump()
+                        || session.changes().known().has(Difference.MAINTAIN_IN_ALL)
                 ? kind.validRights()
                 : kind.rights();
     }

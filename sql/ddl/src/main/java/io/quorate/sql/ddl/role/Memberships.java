@@ -7,6 +7,7 @@ import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.RoleDescriptor.Membership;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Name;
@@ -77,11 +78,15 @@ final class Memberships {
         Predicate<Membership> isMeant = grantsOf(group, grantor);
         List<Membership> all = new ArrayList<>(member.memberships());
         if (all.stream().noneMatch(isMeant)) {
+            Boolean inherit =
+                    session.changes().known().has(Difference.MEMBERSHIP_OPTIONS)
+                            ? member.has(Attribute.INHERIT)
+                            : null;
             all.add(
                     new Membership(
                             group.oid(),
                             false,
-                            null,
+                            inherit,
                             true,
                             grantor == null ? RoleDirectory.SUPERUSER : grantor));
         }

@@ -283,12 +283,13 @@ final class CatalogDiff {
         // it.
         // So does one of publications, whose tables that DDL could change, or fill without logging
         // the rows. So does one of the version, which decides what that DDL stores.
-Replication replication = database.replication();
+        Replication replication = database.replication();
         Traits traits =
                 new Traits(
                         List.of(
                                 database.searchConfigurations().toString(),
-                                database.postgresVersion(), replication.capture(),
+                                database.postgresVersion(),
+                                replication.capture(),
                                 replication.publications()));
         replication.publications().forEach(each -> depend(traits, each.owner()));
         traits.oids().add(oid);

@@ -163,6 +163,10 @@ public final class SchemaManager {
         return meta.allocateIds(1);
     }
 
+    long newIds(int count) {
+        return meta.allocateIds(count);
+    }
+
     public CatalogStore store() {
         return store;
     }

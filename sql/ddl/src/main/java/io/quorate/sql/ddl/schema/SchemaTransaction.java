@@ -130,6 +130,11 @@ public final class SchemaTransaction {
         return manager.newId();
     }
 
+    /// The first of so many consecutive ids.
+    long newIds(int count) {
+        return manager.newIds(count);
+    }
+
     public InternalTransaction transaction() {
         return transaction;
     }
@@ -168,7 +173,9 @@ public final class SchemaTransaction {
         boolean isDone = false;
         isInStatement = true;
         try {
+            Schema original = known();
             T answer = statement.get();
+            new NotNullNames(this).update(original);
             requireRoom(before);
             memory.resize(overlay.bytes());
             locks.lockFootprint(before, unchanged);

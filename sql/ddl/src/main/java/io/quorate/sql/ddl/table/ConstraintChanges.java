@@ -9,8 +9,10 @@ import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.drop.Cascade;
+import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -217,6 +219,9 @@ public final class ConstraintChanges {
         if (!found.hasConstraint(name)) {
             throw new QuorateException(ErrorCode.UNDEFINED_OBJECT, shown + " does not exist");
         }
+        if (found.notNullNamed(name) != null) {
+            throw DdlErrors.unsupported("altering a NOT NULL constraint", alter.position());
+        }
         if (found.foreignKeys().stream().noneMatch(key -> key.name().equals(name))) {
             throw new QuorateException(
                     ErrorCode.WRONG_OBJECT_TYPE, shown + " is not a foreign key constraint");
@@ -225,7 +230,7 @@ public final class ConstraintChanges {
         TableDescriptor table = TableChanges.current(session.changes(), found);
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
         keys.replaceAll(key ->
-                key.name().equals(name)
+                key.name().equals(name) && alter.deferral() != null
                         ? key.withDeferral(TableBuilder.deferral(alter.deferral()))
                         : key);
         session.changes().put(table.withForeignKeys(keys));
@@ -254,6 +259,11 @@ public final class ConstraintChanges {
         refuseTaken(found, to);
         changes.lock(DdlLock.ALTER, found);
         TableDescriptor table = TableChanges.current(changes, found);
+        NotNullDescriptor notNull = table.notNullNamed(from);
+        if (notNull != null) {
+            changes.put(table.withNotNull(notNull.withName(to)));
+            return;
+        }
         List<CheckDescriptor> checks = new ArrayList<>(table.checks());
         checks.replaceAll(check -> check.name().equals(from) ? check.withName(to) : check);
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
@@ -283,14 +293,14 @@ public final class ConstraintChanges {
 
     static void refuseTaken(TableDescriptor table, String name) {
         if (table.hasConstraint(name)) {
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_OBJECT,
-                    "constraint \""
-                            + name
-                            + "\" for relation \""
-                            + table.name()
-                            + "\" already exists");
+            throw taken(table, name);
         }
+    }
+
+    static QuorateException taken(TableDescriptor table, String name) {
+        return new QuorateException(
+                ErrorCode.DUPLICATE_OBJECT,
+                "constraint \"" + name + "\" for relation \"" + table.name() + "\" already exists");
     }
 
     /// 0 if the table has no constraint of that name.
@@ -301,6 +311,7 @@ public final class ConstraintChanges {
     public static Map<String, Long> constraintsOf(TableDescriptor table) {
         Map<String, Long> oids = new LinkedHashMap<>();
         table.checks().forEach(check -> oids.put(check.name(), check.oid()));
+        table.notNulls().forEach(each -> oids.put(each.name(), each.oid()));
         table.foreignKeys().forEach(key -> oids.put(key.name(), key.oid()));
         table.indexes().stream()
                 .filter(index -> index.constraint() != null)

@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.StoredQuery;
@@ -252,6 +253,12 @@ public final class LikeClause {
                 && names(made, copy.includedIds()).equals(names(table, of.includedIds()));
     }
 
+    public void copyTo(DeclaredNotNulls notNulls) {
+        if (source instanceof TableDescriptor table) {
+            notNulls.addAllOf(table);
+        }
+    }
+
     /// The comments on what was copied, once the new table is there.
     public void copyComments(TableDescriptor made, SchemaTransaction changes) {
         if (!includes("COMMENTS")) {
@@ -288,6 +295,12 @@ public final class LikeClause {
                             .map(each -> new CommentTarget(target.classOid(), each.oid(), 0))
                             .findFirst()
                             .orElse(null);
+                }
+            }
+            for (NotNullDescriptor each : table.notNulls()) {
+                if (each.oid() == target.objectOid()) {
+                    return new CommentTarget(
+                            target.classOid(), ConstraintChanges.oidOf(each.name(), made), 0);
                 }
             }
             IndexDescriptor index = table.index(target.objectOid());

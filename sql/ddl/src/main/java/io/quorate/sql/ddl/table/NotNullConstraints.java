@@ -1,6 +1,7 @@
 package io.quorate.sql.ddl.table;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Condition;
@@ -14,10 +15,10 @@ import io.quorate.sql.parse.ast.build.Expressions;
 import io.quorate.sql.parse.ast.build.Trees;
 import org.jspecify.annotations.Nullable;
 
-/// Rewrites the NOT NULL constraints of PostgreSQL 18. A column's flag has no name, and holds for all rows and all
+/// Rewrites the NOT NULL constraints of PostgreSQL 18. A column's flag holds for all rows and all
 /// inheritors, so a constraint that is NOT VALID or NO INHERIT becomes a CHECK.
 public record NotNullConstraints(DdlSession session) {
-    /// Leaves only the valid, inherited table constraints of CREATE TABLE, which [TableBuilder] applies.
+    /// Leaves only those that are valid and inherited.
     public TableStatement rewrite(TableStatement statement) {
         return (TableStatement) Trees.mapChildren(statement, part -> rewrite(part, null));
     }
@@ -25,11 +26,6 @@ public record NotNullConstraints(DdlSession session) {
     /// @param column whose definition holds the node
     private Node rewrite(Node node, @Nullable Name column) {
         return switch (node) {
-            case AlterAction.AddConstraint(Constraint.NotNullOn written, int position)
-                    when !needsCheck(written) -> {
-                noteName(written);
-                yield new AlterAction.SetNotNull(columnOf(written), position);
-            }
             case AlterAction.AddConstraint _,
                     AlterAction.AddColumn _,
                     TableStatement.TableConstraint _ ->
@@ -46,7 +42,7 @@ public record NotNullConstraints(DdlSession session) {
         };
     }
 
-    static Name columnOf(Constraint.NotNullOn ofTable) {
+    public static Name columnOf(Constraint.NotNullOn ofTable) {
         return Check.present(ofTable.column(), "a table constraint names its column");
     }
 
@@ -56,7 +52,7 @@ public record NotNullConstraints(DdlSession session) {
 
     private void noteName(Constraint.NotNullOn written) {
         Name name = written.name();
-        if (name != null) {
+        if (name != null && !session.changes().known().has(Difference.NAMED_NOT_NULL)) {
             session.notice(
                     "01000", "the name of NOT NULL constraint \"" + name.text() + "\" is not kept");
         }

@@ -2,6 +2,8 @@ package io.quorate.sql.feed.output;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.parse.ast.Option;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -15,11 +17,13 @@ import java.util.regex.Pattern;
 ///
 /// `streaming` only permits a kind of message that is never due, since a transaction is logged when it commits.
 public record OutputOptions(List<String> publications, boolean isBinary, boolean wantsMessages) {
-    private static final int PROTOCOL_MAX = 3;
+
     private static final Pattern NAME =
             Pattern.compile("\\s*+(?:\"((?:[^\"]++|\"\")++)\"|([^,\"\\s]++))\\s*+(,|$)");
 
-    public static OutputOptions of(List<Option> options) {
+    public static OutputOptions of(List<Option> options, PostgresVersion presented) {
+        boolean hasParallel = presented.has(Difference.PARALLEL_STREAMING);
+        int versionMax = hasParallel ? 4 : 3;
         int version = 0;
         List<String> publications = List.of();
         boolean isBinary = false;
@@ -40,7 +44,19 @@ public record OutputOptions(List<String> publications, boolean isBinary, boolean
                 }
                 case "publication_names" -> publications = names(option.text());
                 case "binary" -> isBinary = option.flag();
-                case "streaming" -> streams = option.flag();
+                case "streaming" ->
+                        streams =
+                                (hasParallel
+                                                && option.value() != null
+                                                && option.text().equalsIgnoreCase("parallel"))
+                                        || option.flag();
+                case String name when hasParallel && name.equals("origin") -> {
+                    if (!option.text().equalsIgnoreCase("any")) {
+                        throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "an origin other than \"any\" is not supported");
+                    }
+                }
                 case "messages" -> wantsMessages = option.flag();
                 case "two_phase" -> {
                     if (option.flag()) {
@@ -50,13 +66,13 @@ public record OutputOptions(List<String> publications, boolean isBinary, boolean
                 default -> throw invalid("unrecognized pgoutput option: " + option.name());
             }
         }
-        if (version < 1 || version > PROTOCOL_MAX) {
+        if (version < 1 || version > versionMax) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "client sent proto_version=%d but we only support protocol %s"
                             .formatted(
                                     version,
-                                    version < 1 ? "1 or higher" : PROTOCOL_MAX + " or lower"));
+                                    version < 1 ? "1 or higher" : versionMax + " or lower"));
         }
         if (publications.isEmpty()) {
             throw invalid("publication_names parameter missing");

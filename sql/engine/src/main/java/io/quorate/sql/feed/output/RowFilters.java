@@ -66,7 +66,8 @@ public record RowFilters(
                         List.of(),
                         0,
                         false,
-                        false);
+                        false,
+                        List.of());
         BindContext names = new BindContext(schema.get(), List.of(), SessionFormat.DEFAULT);
         ComputedColumns computed =
                 new ComputedColumns(planner.computed(table, binder.generatedOf(table, names)));

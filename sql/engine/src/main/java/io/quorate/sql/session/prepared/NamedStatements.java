@@ -82,6 +82,11 @@ public final class NamedStatements {
                                             .asLongStream()
                                             .boxed()
                                             .toList(),
+                                    handle.returnsRows()
+                                            ? handle.columns().stream()
+                                                    .map(column -> (long) column.typeOid())
+                                                    .toList()
+                                            : null,
                                     named.fromSql(),
                                     handle.choice().genericRuns(),
                                     handle.choice().customRuns().count()));

@@ -236,7 +236,7 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
         Slot slot = slots.acquireToRead(name);
         Workspace workspace = slots.openWorkspace();
         try {
-            OutputOptions options = OutputOptions.of(written);
+            OutputOptions options = OutputOptions.of(written, slots.postgresVersion());
             if (Long.compareUnsigned(from, services.changeLog().current()) > 0) {
                 throw new QuorateException(
                         ErrorCode.INVALID_PARAMETER_VALUE,

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.ddl.schema.CaptureSwitch;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.Workspace;
@@ -352,5 +353,9 @@ public final class SessionSlots implements AutoCloseable {
                     temporary.keySet(),
                     unreachable.message());
         }
+    }
+
+    PostgresVersion postgresVersion() {
+        return session.schema().postgresVersion();
     }
 }

@@ -115,7 +115,7 @@ public record SlotFunctions(ChangeLog log, SessionSlots slots) {
                     slots.decoder(
                             slot,
                             slots.startOf(slot),
-                            OutputOptions.of(options(arguments[3])),
+                            OutputOptions.of(options(arguments[3]), slots.postgresVersion()),
                             workspace);
             List<List<TypedDatum>> rows = new ArrayList<>();
             long reached = decoder.position();

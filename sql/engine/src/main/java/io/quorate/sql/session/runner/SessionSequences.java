@@ -13,6 +13,7 @@ import io.quorate.sql.sequence.SequenceCache.Values;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypedDatum;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -292,6 +293,18 @@ public final class SessionSequences {
                     "lastval is not yet defined in this session");
         }
         return current(schema, lastOid);
+    }
+
+    /// `pg_get_sequence_data`. Its fields are null unless the oid is that of a sequence that the role may read.
+    List<TypedDatum> dataOf(Schema schema, long oid) {
+        SequenceDescriptor sequence = schema.sequence(oid);
+        SequencePosition at =
+                sequence != null && session.principal().has(Right.SELECT, Securable.of(sequence))
+                        ? sequences.position(session.transactions().guard().newestOf(sequence))
+                        : null;
+        return List.of(
+                new TypedDatum(SqlType.INT8, at == null ? null : at.value()),
+                new TypedDatum(SqlType.BOOL, at == null ? null : at.called()));
     }
 
     /// `pg_sequence_last_value`.

@@ -375,6 +375,9 @@ record StatementCalls(
                         instanceof SystemView view) {
             return view.records(functions.systemViews().apply(schema)).iterator();
         }
+        if (function.equals("pg_get_sequence_data") && arguments[0] instanceof Long oid) {
+            return functions.sequences().dataOf(schema, oid);
+        }
         if (function.equals("pg_sequence_last_value") && arguments[0] instanceof Long oid) {
             return functions.sequences().lastOfAnySession(schema, oid);
         }

@@ -81,8 +81,8 @@ public final class Settings {
 
     private Function<String, @Nullable String> ofCluster = _ -> null;
     private Supplier<PostgresVersion> ofDatabase = () -> PostgresVersion.DEFAULT;
-private PostgresVersion postgresVersion = PostgresVersion.DEFAULT;
-private final Reservation memory;
+    private PostgresVersion postgresVersion = PostgresVersion.DEFAULT;
+    private final Reservation memory;
 
     /// Of custom names, and of values beyond the defaults.
     private long valueBytes;
@@ -146,23 +146,27 @@ private final Reservation memory;
     }
 
     /// Gives the version that the database presents itself as, which may change during the session.
-public void readPostgresVersionFrom(Supplier<PostgresVersion> source) {
-ofDatabase = source;
-followPostgresVersion();
-}
+    public void readPostgresVersionFrom(Supplier<PostgresVersion> source) {
+        ofDatabase = source;
+        followPostgresVersion();
+    }
 
-private void followPostgresVersion() {
-PostgresVersion current = ofDatabase.get();
-if (current != postgresVersion) {
-postgresVersion = current;
-current.settings().forEach((name, value) -> {
-definitions.put(name, new SettingDefinition(name, value, Effect.READ_ONLY, ValueRule.Input::value));
-change(name, value);
-});
-}
-}
+    private void followPostgresVersion() {
+        PostgresVersion current = ofDatabase.get();
+        if (current != postgresVersion) {
+            postgresVersion = current;
+            current.settings()
+                    .forEach((name, value) -> {
+                        definitions.put(
+                                name,
+                                new SettingDefinition(
+                                        name, value, Effect.READ_ONLY, ValueRule.Input::value));
+                        change(name, value);
+                    });
+        }
+    }
 
-/// Makes SET check the name of a text search configuration, and qualify it. A default or a start-up value is looked
+    /// Makes SET check the name of a text search configuration, and qualify it. A default or a start-up value is looked
     /// up only when it is used: a dump sets it before it creates the configuration.
     public void qualifyConfigurationsWith(UnaryOperator<String> qualify) {
         qualifyConfiguration = qualify;
@@ -265,8 +269,10 @@ change(name, value);
     /// The value as SHOW prints it; null where there is no such setting.
     public @Nullable String get(String name) {
         String key = key(name);
-        if (key.startsWith("server_version")) { followPostgresVersion(); }
-String changed = ClusterSettings.ALL.containsKey(key) ? ofCluster.apply(key) : null;
+        if (key.startsWith("server_version")) {
+            followPostgresVersion();
+        }
+        String changed = ClusterSettings.ALL.containsKey(key) ? ofCluster.apply(key) : null;
         return changed != null ? changed : values.get(key);
     }
 
@@ -444,7 +450,7 @@ String changed = ClusterSettings.ALL.containsKey(key) ? ofCluster.apply(key) : n
     /// The settings that are sent to the client. The same map until something changes.
     public Map<String, String> reported() {
         followPostgresVersion();
-if (reported == null) {
+        if (reported == null) {
             Map<String, String> now = new LinkedHashMap<>();
             SettingCatalog.REPORTED.forEach(name -> now.put(name, require(name)));
             reported = Collections.unmodifiableMap(now);
@@ -455,7 +461,7 @@ if (reported == null) {
     /// The rows of SHOW ALL and `pg_settings`, sorted by name.
     public List<Setting> listed() {
         followPostgresVersion();
-List<Setting> listed = new ArrayList<>();
+        List<Setting> listed = new ArrayList<>();
         definitions.forEach((key, each) ->
                 listed.add(
                         new Setting(

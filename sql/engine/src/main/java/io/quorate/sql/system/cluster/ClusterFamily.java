@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.statistics.ClusterActivity;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.parse.source.PasswordText;
+import io.quorate.sql.system.pgcatalog.CollationFamily;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.RoleFamily;
 import io.quorate.sql.system.view.Oids;
@@ -79,6 +80,8 @@ public final class ClusterFamily {
                     .set("datcollate", database.locale().collate())
                     .set("datctype", database.locale().ctype())
                     .set("daticulocale", database.locale().icuName())
+                    .set("datlocale", CollationFamily.withoutRules(database.locale().icuName()))
+                    .set("daticurules", CollationFamily.rulesOf(database.locale().icuName()))
                     .set(
                             "datcollversion",
                             database.locale().locale() == null ? null : IcuLocale.VERSION)
@@ -256,6 +259,11 @@ public final class ClusterFamily {
                     .set("statement", PasswordText.redacted(statement.text()))
                     .set("prepare_time", statement.micros())
                     .set("parameter_types", SqlArray.of(SqlType.REGTYPE, statement.parameterOids()))
+                    .set(
+                            "result_types",
+                            statement.resultOids() == null
+                                    ? null
+                                    : SqlArray.of(SqlType.REGTYPE, statement.resultOids()))
                     .set("from_sql", statement.fromSql())
                     .set("generic_plans", statement.genericPlans())
                     .set("custom_plans", statement.customPlans());

@@ -42,7 +42,8 @@ public final class ConnectionFamily {
             rows.row()
                     .set("pid", session.processId())
                     .set("gss_authenticated", false)
-                    .set("encrypted", false);
+                    .set("encrypted", false)
+                    .set("credentials_delegated", false);
         }
     }
 

@@ -10,11 +10,13 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Deferral;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.stored.Sources;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// information_schema: tables, schemas, sequences and constraints. Columns are [InformationColumns]'.
 public final class InformationSchema {
@@ -230,9 +233,13 @@ public final class InformationSchema {
                 .set("constraint_name", name);
     }
 
-    /// The standard counts NOT NULL among the checks; PostgreSQL makes up a name for it.
+    /// The standard counts NOT NULL among the checks; PostgreSQL makes up a name for one that has none.
     private static String notNullName(
             Schema schema, TableDescriptor table, ColumnDescriptor column) {
+        NotNullDescriptor named = table.notNullOn(column.name());
+        if (named != null) {
+            return named.name();
+        }
         return Oids.schema(schema, table.schema())
                 + "_"
                 + table.oid()
@@ -316,27 +323,25 @@ public final class InformationSchema {
                 .set("table_name", table.name());
     }
 
+    private static @Nullable String clauseOf(
+            CheckDescriptor check, @Nullable TableDescriptor table, Definitions definitions) {
+        String condition = definitions.expression(check.expressionSql(), table, false);
+        return definitions.names().schema().has(Difference.BARE_CHECK_CLAUSE)
+                ? condition
+                : "(" + condition + ")";
+    }
+
     private void checkConstraints(Schema schema, Definitions definitions, RowSet rows) {
         forDomainChecks(
                 schema,
                 rows,
                 (domain, check, row) ->
                         row.visibleTo(Readers.owners(Securable.of(domain)))
-                                .set(
-                                        "check_clause",
-                                        "("
-                                                + definitions.expression(
-                                                        check.expressionSql(), null, false)
-                                                + ")"));
+                                .set("check_clause", clauseOf(check, null, definitions)));
         for (TableDescriptor table : rows.subjects().tables()) {
             for (CheckDescriptor check : table.checks()) {
                 constraint(rows, table, check.name())
-                        .set(
-                                "check_clause",
-                                "("
-                                        + definitions.expression(
-                                                check.expressionSql(), table, false)
-                                        + ")");
+                        .set("check_clause", clauseOf(check, table, definitions));
             }
             for (ColumnDescriptor column : table.columns()) {
                 if (column.notNull()) {
@@ -419,6 +424,9 @@ public final class InformationSchema {
                 for (ColumnDescriptor column : IndexFamily.mentioned(table, check)) {
                     columnOf(rows, table, column, check.name());
                 }
+            }
+            for (NotNullDescriptor each : table.notNulls()) {
+                columnOf(rows, table, table.columnOf(each), each.name());
             }
             for (ForeignKeyDescriptor key : table.foreignKeys()) {
                 TableDescriptor referenced = schema.table(key.referencedTable());

@@ -7,6 +7,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
+import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// what was said about them.
 public final class ClassFamily {
     private final List<Shape> systemRelations;
+    private final boolean hasNullTargets;
     private final TypeTable types;
     private final Function<Schema, Definitions> definitionsIn;
 
@@ -39,12 +42,14 @@ public final class ClassFamily {
     /// @param definitionsIn independent of any session
     public ClassFamily(
             List<Shape> systemRelations,
+            PostgresVersion version,
             TypeTable types,
             Function<Schema, Definitions> definitionsIn) {
         this.definitionsIn = definitionsIn;
 
         this.systemRelations = List.copyOf(systemRelations);
         this.types = types;
+        hasNullTargets = version.has(Difference.NULL_STATISTICS_TARGET);
     }
 
     public void register(Contents contents) {
@@ -307,7 +312,7 @@ public final class ClassFamily {
             String name = "........pg.dropped." + id + "........";
             column(rows, table.oid(), id, new ViewColumn(name, SqlType.INT4, false))
                     .set("atttypid", 0)
-                    .set("attstattarget", 0)
+                    .set("attstattarget", hasNullTargets ? null : Long.valueOf(0))
                     .set("attisdropped", true);
         }
     }
@@ -343,7 +348,7 @@ public final class ClassFamily {
                 .set("attrelid", relation)
                 .set("attname", column.name())
                 .set("atttypid", type.oid())
-                .set("attstattarget", -1)
+                .set("attstattarget", hasNullTargets ? null : Long.valueOf(-1))
                 .set("attlen", type.lengthBytes())
                 .set("attnum", number)
                 .set("attndims", type.isArray() ? 1 : 0)

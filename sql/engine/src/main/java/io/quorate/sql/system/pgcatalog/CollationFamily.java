@@ -28,6 +28,7 @@ public final class CollationFamily {
                                 oid -> Collations.byOid(oid, schema))) {
             boolean isDefault = collation.oid() == Collation.DEFAULT.oid();
             String libcLocale = collation.isIcu() || isDefault ? null : collation.locale();
+            String icuName = collation.isIcu() ? collation.locale() : null;
             boolean isForAnyEncoding =
                     collation.isIcu() || Collations.isOlderName(collation.name());
             rows.row()
@@ -44,9 +45,22 @@ public final class CollationFamily {
                     .set("collencoding", isForAnyEncoding ? -1 : UTF8)
                     .set("collcollate", libcLocale)
                     .set("collctype", libcLocale)
-                    .set("colliculocale", collation.isIcu() ? collation.locale() : null)
+                    .set("colliculocale", icuName)
+                    .set("colllocale", withoutRules(icuName))
+                    .set("collicurules", rulesOf(icuName))
                     .set("collversion", version(collation));
         }
+    }
+
+    public static @Nullable String withoutRules(@Nullable String icuName) {
+        return icuName == null ? null : icuName.split(IcuLocale.RULES, 2)[0];
+    }
+
+    /// The tailoring rules in the name of an ICU locale; null if it has none.
+    public static @Nullable String rulesOf(@Nullable String icuName) {
+        return icuName != null && icuName.contains(IcuLocale.RULES)
+                ? icuName.split(IcuLocale.RULES, 2)[1]
+                : null;
     }
 
     private static void standard(Schema schema, RowSet rows) {

@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
@@ -212,6 +213,10 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                             + validity(each.validated());
                 }
             }
+        }
+        OfTable<NotNullDescriptor> notNull = names.objects().notNull(oid);
+        if (notNull != null) {
+            return "NOT NULL " + Identifiers.quote(notNull.table().columnOf(notNull.part()).name());
         }
         OfTable<ForeignKeyDescriptor> foreignKey = names.objects().foreignKey(oid);
         if (foreignKey != null) {

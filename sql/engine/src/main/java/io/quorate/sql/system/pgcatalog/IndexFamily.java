@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Deferral;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.function.resolve.Operators;
@@ -257,6 +258,14 @@ public final class IndexFamily {
                     .set("convalidated", check.validated())
                     .set("conbin", check.expressionSql());
         }
+        for (NotNullDescriptor each : table.notNulls()) {
+            int parents =
+                    Hierarchy.notNullsAbove(table.columnOf(each).name(), table, schema).size();
+            constraint(schema, rows, listed, each.oid(), each.name(), "n")
+                    .set("conkey", numbersOf(List.of(each.columnId())))
+                    .set("conislocal", each.isLocal() || parents == 0)
+                    .set("coninhcount", parents);
+        }
         for (TriggerDescriptor trigger : table.triggers()) {
             if (trigger.constraint() != null) {
                 constraint(schema, rows, listed, trigger.oid(), trigger.name(), "t")
@@ -320,6 +329,7 @@ public final class IndexFamily {
                 .set("conname", name)
                 .set("connamespace", namespace)
                 .set("contype", type)
+                .set("conenforced", true)
                 .set("convalidated", true)
                 .set("confupdtype", " ")
                 .set("confdeltype", " ")

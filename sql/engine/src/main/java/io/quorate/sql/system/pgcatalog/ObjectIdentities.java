@@ -292,6 +292,10 @@ public final class ObjectIdentities {
         if (check != null) {
             return constraint(check.table(), check.part().name());
         }
+        var notNull = objects.notNull(oid);
+        if (notNull != null) {
+            return constraint(notNull.table(), notNull.part().name());
+        }
         var key = objects.foreignKey(oid);
         if (key != null) {
             return constraint(key.table(), key.part().name());

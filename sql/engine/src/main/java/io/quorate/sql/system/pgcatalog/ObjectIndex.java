@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -169,6 +170,10 @@ public final class ObjectIndex {
 
     @Nullable OfTable<CheckDescriptor> check(long oid) {
         return part(oid, TableDescriptor::checks, CheckDescriptor::oid);
+    }
+
+    @Nullable OfTable<NotNullDescriptor> notNull(long oid) {
+        return part(oid, TableDescriptor::notNulls, NotNullDescriptor::oid);
     }
 
     @Nullable OfTable<ForeignKeyDescriptor> foreignKey(long oid) {

@@ -4,6 +4,7 @@ import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RestorableMemberships;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -11,6 +12,8 @@ import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.RoleDescriptor.Membership;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.view.Oids;
@@ -122,9 +125,16 @@ public final class RoleFamily {
     }
 
     private static void members(Schema schema, RowSet rows) {
+        RestorableMemberships restorable =
+                schema.has(Difference.MEMBERSHIP_OPTIONS)
+                        ? new RestorableMemberships(schema)
+                        : null;
+        long number = 0;
         for (RoleDescriptor member : RoleDirectory.all(schema)) {
-            for (Membership each : member.memberships()) {
+            for (Membership each :
+                    restorable == null ? member.memberships() : restorable.of(member)) {
                 rows.row()
+                        .set("oid", ++number)
                         .set("roleid", each.role())
                         .set("member", member.oid())
                         .set(
@@ -141,7 +151,8 @@ public final class RoleFamily {
 
     /// `pg_dumpall` does not read INHERIT and SET from a server of version 15, so a restore could widen a membership.
     private static void warnOfUndumpedOptions(SystemContext context) {
-        if (!context.application().equals("pg_dumpall")) {
+        if (!context.application().equals("pg_dumpall")
+                || context.schema().has(Difference.MEMBERSHIP_OPTIONS)) {
             return;
         }
         for (RoleDescriptor member : context.schema().roles()) {
@@ -175,12 +186,16 @@ public final class RoleFamily {
         for (RoleDescriptor role : schema.roles()) {
             for (RoleDescriptor.DefaultRights each : role.defaultRights()) {
                 if (each.appliesIn(schema)) {
+                    List<Grant> grants =
+                            each.kind() == RightsDescriptor.Kind.TABLE && each.namespace() == 0
+                                    ? Acls.listedOnTable(schema, role.oid(), each.grants())
+                                    : each.grants();
                     rows.row()
                             .set("oid", each.oid())
                             .set("defaclrole", role.oid())
                             .set("defaclnamespace", each.namespace())
                             .set("defaclobjtype", String.valueOf(each.kind().letter()))
-                            .set("defaclacl", items(schema, each.grants()));
+                            .set("defaclacl", items(schema, grants));
                 }
             }
         }
@@ -228,6 +243,9 @@ public final class RoleFamily {
                 all == null
                         ? List.of()
                         : all.stream().filter(grant -> grant.column() == column).toList();
+        if (column == 0 && !grants.isEmpty() && schema.relation(object) != null) {
+            grants = Acls.listedOnTable(schema, owner(schema, object), grants);
+        }
         return all == null || (grants.isEmpty() && column > 0) ? null : items(schema, grants);
     }
 

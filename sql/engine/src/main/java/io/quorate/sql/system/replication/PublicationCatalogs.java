@@ -1,9 +1,11 @@
 package io.quorate.sql.system.replication;
 
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Publication.Action;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.system.pgcatalog.Contents;
@@ -14,6 +16,8 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// `pg_publication` and the relations and functions around it.
@@ -40,6 +44,7 @@ public final class PublicationCatalogs {
                     .set("pubupdate", publication.actions().contains(Action.UPDATE))
                     .set("pubdelete", publication.actions().contains(Action.DELETE))
                     .set("pubtruncate", publication.actions().contains(Action.TRUNCATE))
+                    .set("pubgencols", publication.includesGenerated() ? "s" : "n")
                     .set("pubviaroot", publication.isViaRoot());
         }
     }
@@ -72,11 +77,10 @@ public final class PublicationCatalogs {
         for (Publication publication : schema.replication().publications()) {
             for (Publication.Route route : publication.targets(schema)) {
                 TableDescriptor table = route.target();
+                List<Integer> ids = listedColumns(route, schema);
                 List<String> names =
                         table.visibleColumns().stream()
-                                .filter(column ->
-                                        route.columnIds().isEmpty()
-                                                || route.columnIds().contains(column.id()))
+                                .filter(column -> ids.isEmpty() || ids.contains(column.id()))
                                 .map(ColumnDescriptor::name)
                                 .toList();
                 rows.row()
@@ -89,13 +93,35 @@ public final class PublicationCatalogs {
         }
     }
 
-    /// `pg_get_publication_tables`.
-    public static Iterator<?> targets(Schema schema, String name) {
-        return schema.replication().require(name).targets(schema).stream()
+    private static List<Integer> listedColumns(Publication.Route route, Schema schema) {
+        return route.columnIds().isEmpty() && schema.has(Difference.PUBLISHED_COLUMNS_LISTED)
+                ? route.target().visibleColumns().stream()
+                        .filter(column -> !column.isGenerated())
+                        .map(ColumnDescriptor::id)
+                        .toList()
+                : route.columnIds();
+    }
+
+    /// `pg_get_publication_tables`. It leaves out a partition that one of the publications sends as an ancestor.
+    public static Iterator<?> targets(Schema schema, List<String> names) {
+        List<Publication.Route> routes =
+                names.stream()
+                        .distinct()
+                        .flatMap(
+                                name -> schema.replication().require(name).targets(schema).stream())
+                        .toList();
+        Set<Long> oids =
+                routes.stream().map(route -> route.target().oid()).collect(Collectors.toSet());
+        return routes.stream()
+                .filter(route ->
+                        Hierarchy.lineage(route.target(), schema).stream()
+                                .skip(1)
+                                .noneMatch(above -> oids.contains(above.oid())))
                 .map(route ->
                         List.of(
                                 new TypedDatum(SqlType.OID, route.target().oid()),
-                                new TypedDatum(SqlType.INT2VECTOR, vector(route.columnIds())),
+                                new TypedDatum(
+                                        SqlType.INT2VECTOR, vector(listedColumns(route, schema))),
                                 new TypedDatum(SqlType.PG_NODE_TREE, route.filter())))
                 .toList()
                 .iterator();

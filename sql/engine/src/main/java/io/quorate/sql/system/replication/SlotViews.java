@@ -58,7 +58,11 @@ public record SlotViews(SlotPositions positions) {
                                             ? null
                                             : Long.valueOf(slot.confirmed()))
                             .set("wal_status", isLost ? "lost" : "reserved")
-                            .set("two_phase", false);
+                            .set("two_phase", false)
+                            .set("conflicting", false)
+                            .set("invalidation_reason", isLost ? "wal_removed" : null)
+                            .set("failover", false)
+                            .set("synced", false);
                 });
     }
 

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.Subscription;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.ddl.subscription.SubscriptionProgress;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
 import io.quorate.sql.internal.replication.ConnectionString;
@@ -93,6 +94,10 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
     private void listSubscriptions(SystemContext context, RowSet rows) {
         for (State state : allStates(context)) {
             Subscription each = state.subscription();
+            Object streaming =
+                    context.schema().has(Difference.STREAMING_MODE_LETTER)
+                            ? (each.isStreaming() ? "t" : "f")
+                            : each.isStreaming();
             rows.row()
                     .set("oid", each.oid())
                     .set("subdbid", state.schema().databaseOid())
@@ -101,7 +106,9 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
                     .set("subowner", each.ownerIn(state.schema()))
                     .set("subenabled", each.isEnabled())
                     .set("subbinary", each.isBinary())
-                    .set("substream", each.isStreaming())
+                    .set("substream", streaming)
+                    .set("subpasswordrequired", true)
+                    .set("suborigin", "any")
                     .set("subtwophasestate", "d")
                     .set("subdisableonerr", each.disablesOnError())
                     .set(
@@ -136,6 +143,7 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
             SubscriptionProgress progress = state.progress();
             if (progress != null && state.subscription().isEnabled()) {
                 row.set("pid", positive(progress.processId()))
+                        .set("worker_type", "apply")
                         .set("received_lsn", positive(progress.received()))
                         .set("last_msg_send_time", progress.sourceMicros())
                         .set("last_msg_receipt_time", progress.savedMicros())

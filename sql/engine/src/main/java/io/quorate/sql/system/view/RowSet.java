@@ -209,11 +209,14 @@ public final class RowSet {
             return this;
         }
 
+        /// Does nothing for a column that only another version of PostgreSQL has.
         public Row set(String column, @Nullable Object value) {
             int position = shape.positionOf(column);
             Check.that(!(value instanceof Integer), "integers are Long: %s", column);
             Check.that(!isComplete, "a row is filled before the next one begins");
-            values[position] = value;
+            if (position != Shape.ABSENT) {
+                values[position] = value;
+            }
             return this;
         }
 

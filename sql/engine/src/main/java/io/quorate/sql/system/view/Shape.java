@@ -2,17 +2,19 @@ package io.quorate.sql.system.view;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /// Name, oid and columns of a system relation, as the files `*.relations` list them.
 ///
 /// @param table whether PostgreSQL stores it, rather than computing it as a view
-/// @param positions of the columns, by name
+/// @param positions of the columns, by name; [#ABSENT] for one that only another version of PostgreSQL has
 public record Shape(
         String schema,
         String name,
@@ -20,6 +22,8 @@ public record Shape(
         boolean table,
         List<SystemColumn> columns,
         Map<String, Integer> positions) {
+    static final int ABSENT = -1;
+
     public Shape(String schema, String name, long oid, boolean table, List<SystemColumn> columns) {
         this(schema, name, oid, table, List.copyOf(columns), new HashMap<>());
         columns.forEach(column -> positions.put(column.name(), positions.size()));
@@ -29,13 +33,36 @@ public record Shape(
         return Check.present(positions.get(column), column);
     }
 
-    /// All relations of a schema. A file has, for each, a line `table pg_am 2601` (or `view …`) and
+    /// All relations of a schema in one version of PostgreSQL.
+    public static List<Shape> read(String schema, PostgresVersion version) {
+        Map<String, Shape> shapes = new LinkedHashMap<>();
+        List<Shape> ofAllVersions = new ArrayList<>();
+        for (PostgresVersion each : PostgresVersion.values()) {
+            String suffix = each == PostgresVersion.V15 ? "" : "-" + each.major();
+            for (Shape shape : readFile(schema, schema + suffix + ".relations")) {
+                ofAllVersions.add(shape);
+                if (each.major() <= version.major()) {
+                    shapes.put(shape.name(), shape);
+                }
+            }
+        }
+        for (Shape other : ofAllVersions) {
+            Shape chosen = shapes.get(other.name());
+            if (chosen != null) {
+                other.columns.forEach(
+                        column -> chosen.positions.putIfAbsent(column.name(), ABSENT));
+            }
+        }
+        return List.copyOf(shapes.values());
+    }
+
+    /// A file has, for each relation, a line `table pg_am 2601` (or `view …`) and
     /// indented lines of `column type`, with `!` behind the type of a column that is never null.
-    public static List<Shape> read(String schema) {
+    private static List<Shape> readFile(String schema, String file) {
         List<Shape> shapes = new ArrayList<>();
         String[] head = {};
         List<SystemColumn> columns = new ArrayList<>();
-        for (String line : Resources.lines(schema + ".relations")) {
+        for (String line : Resources.lines(file)) {
             if (line.startsWith(" ")) {
                 for (String column : line.strip().split(", *")) {
                     columns.add(column(column));

@@ -38,6 +38,7 @@ public final class ArrayFunctions {
         joining(registry);
         searching(registry);
         texts(registry);
+        ArrayOrder.register(registry);
     }
 
     private static void shape(Registry registry) {

@@ -65,6 +65,7 @@ public final class CatalogCalls {
                     "pg_get_viewdef_name",
                     "pg_get_viewdef_name_ext",
                     "pg_get_viewdef_wrap",
+                    "pg_get_sequence_data",
                     "pg_get_serial_sequence",
                     "pg_get_function_result",
                     "pg_get_function_arguments",

@@ -67,7 +67,9 @@ public final class SystemFunctions {
     }
 
     private static void session(Registry registry) {
-        registry.function("pgsql_version", (c, a) -> "PostgreSQL " + c.setting("server_version") + " (" + RELEASE + ")");
+        registry.function(
+                "pgsql_version",
+                (c, a) -> "PostgreSQL " + c.setting("server_version") + " (" + RELEASE + ")");
         registry.function("current_database", (c, a) -> c.currentDatabase());
         registry.function("current_user", (c, a) -> c.currentUser());
         registry.function("session_user", (c, a) -> c.sessionUser());

@@ -56,7 +56,8 @@ public sealed interface AlterAction extends Node {
 
     record AddConstraint(Constraint constraint, int position) implements AlterAction {}
 
-    record AlterConstraint(Name name, Constraint.Deferral deferral, int position)
+    /// @param deferral null to keep it
+    record AlterConstraint(Name name, Constraint.@Nullable Deferral deferral, int position)
             implements AlterAction {}
 
     record ValidateConstraint(Name name, int position) implements AlterAction {}

@@ -9,7 +9,10 @@ public final class Words {
     /// Whether this name, in lower case, is a keyword that does not read as a name everywhere.
     public static boolean mustBeQuoted(String name) {
         Keyword keyword = Keyword.of(name);
-        return keyword != null && keyword.kind() != KeywordClass.UNRESERVED;
+        // PostgreSQL 16 reserved system_user, and would read it in a dump as a function.
+        return keyword == null
+                ? name.equals("system_user")
+                : keyword.kind() != KeywordClass.UNRESERVED;
     }
 
     /// A keyword as `pg_get_keywords` tells of it.

@@ -19,11 +19,21 @@ record AppDatabase(String name, List<Integer> ports) {
     static final String PASSWORD = "pass word 1";
 
     static AppDatabase create(QuorateCluster cluster, String name) throws SQLException {
+        return create(cluster, name, 15);
+    }
+
+    static AppDatabase create(QuorateCluster cluster, String name, int postgresVersion)
+            throws SQLException {
         try (Connection admin = cluster.dataSource().getConnection()) {
             Rows.execute(
                     admin,
                     "CREATE ROLE %s LOGIN CREATEDB PASSWORD '%s'".formatted(name, PASSWORD),
-                    "CREATE DATABASE " + name + " OWNER " + name);
+                    "CREATE DATABASE "
+                            + name
+                            + " OWNER "
+                            + name
+                            + " POSTGRES_VERSION "
+                            + postgresVersion);
         }
         return new AppDatabase(name, List.of(cluster.port(1), cluster.port(2), cluster.port(3)));
     }

@@ -37,6 +37,8 @@ import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
 import org.hibernate.exception.ConstraintViolationException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @QuorateTest
 class HibernateTest {
@@ -115,9 +117,10 @@ class HibernateTest {
         }
     }
 
-    @Test
-    void managesItsSchemaAndEntities(QuorateCluster cluster) throws SQLException {
-        AppDatabase database = AppDatabase.create(cluster, "hibernate");
+    @ParameterizedTest
+    @ValueSource(ints = {15, 18})
+    void managesItsSchemaAndEntities(int version, QuorateCluster cluster) throws SQLException {
+        AppDatabase database = AppDatabase.create(cluster, "hibernate" + version, version);
         Author ada = author("ada", 60);
         try (SessionFactory factory = open(database, 0, "create-only")) {
             factory.inTransaction(session -> session.persist(ada));
@@ -152,6 +155,13 @@ class HibernateTest {
         Author author = session.find(Author.class, saved.id, LockModeType.PESSIMISTIC_WRITE);
         assertThat(author.token).isEqualTo(saved.token);
         assertThat(author.aliases).containsExactly("a,b", "\"c\"");
+        // Hibernate chooses the SQL of these functions by the server's version.
+        assertThat(
+                        session.createSelectionQuery(
+                                        "select array_reverse(array_sort(aliases)) from Author",
+                                        String[].class)
+                                .getSingleResult())
+                .containsExactly("a,b", "\"c\"");
         author.name = "Ada";
         List<Book> page =
                 session.createSelectionQuery(

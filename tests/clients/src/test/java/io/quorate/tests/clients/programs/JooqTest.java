@@ -26,7 +26,8 @@ import org.jooq.Table;
 import org.jooq.exception.IntegrityConstraintViolationException;
 import org.jooq.impl.DSL;
 import org.jooq.impl.SQLDataType;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @QuorateTest
 class JooqTest {
@@ -39,9 +40,10 @@ class JooqTest {
     private static final Field<Integer> TEAM_ID = field(name("team_id"), SQLDataType.INTEGER);
     private static final Field<Integer> POINTS = field(name("points"), SQLDataType.INTEGER);
 
-    @Test
-    void buildsQueriesAndReadsMetadata(QuorateCluster cluster) throws SQLException {
-        AppDatabase database = AppDatabase.create(cluster, "jooq");
+    @ParameterizedTest
+    @ValueSource(ints = {15, 18})
+    void buildsQueriesAndReadsMetadata(int version, QuorateCluster cluster) throws SQLException {
+        AppDatabase database = AppDatabase.create(cluster, "jooq" + version, version);
         try (Connection connection = database.dataSource(1).getConnection()) {
             DSLContext sql = DSL.using(connection, SQLDialect.POSTGRES);
             sql.createTable(TEAM).columns(ID, TITLE).primaryKey(ID).unique(TITLE).execute();

@@ -1,0 +1,144 @@
+package io.quorate.sql.ddl.schema;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.PersistentTreeMap.Change;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.listing.DefaultNames;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/// Keeps the names of NOT NULL constraints in step with the flags of columns. After each DDL statement, every NOT NULL column of
+/// a database with [Difference#NAMED_NOT_NULL] has a [NotNullDescriptor], and no other column has one. `pg_dump` relies on that:
+/// it does not read the flag from such a database.
+public record NotNullNames(SchemaTransaction changes) {
+    /// Covers the tables that a statement has created, changed or restored, and those of a database with another version.
+    void update(Schema before) {
+        Catalog after = changes.catalog();
+        Set<Long> tables = new TreeSet<>();
+        after.tablesChangedSince(before.catalog()).forEach(change -> tables.add(change.key()));
+        if (changes.known().temporaryNamespace() != null) {
+            changes.known()
+                    .objects()
+                    .tables()
+                    .changesSince(before.objects().tables())
+                    .forEach(change -> tables.add(change.key()));
+        }
+        for (Change<Long, DatabaseDescriptor> change :
+                after.databasesByOid().changesSince(before.catalog().databasesByOid())) {
+            if (after.postgresVersionOf(change.key())
+                    != before.catalog().postgresVersionOf(change.key())) {
+                tables.addAll(schemaOf(change.key()).objects().tables().keySet());
+            }
+        }
+        tables.forEach(this::update);
+    }
+
+    private void update(long oid) {
+        Cancellation.step();
+        Schema schema = schemaWith(oid);
+        TableDescriptor table = schema.table(oid);
+        if (table == null) {
+            return;
+        }
+        if (schema.has(Difference.NAMED_NOT_NULL)) {
+            complete(table, Set.of(), Map.of());
+        } else if (!table.notNulls().isEmpty()) {
+            changes.put(table.withNotNulls(List.of()));
+        }
+    }
+
+    /// Names the constraints of a table that have no name yet.
+    ///
+    /// @param declared the columns that the statement declares NOT NULL in this table itself
+    /// @param written by column, the names that the statement gives
+    public void complete(TableDescriptor table, Set<String> declared, Map<String, String> written) {
+        refuseSharedPartitions(table);
+        table.inheritance().parents().forEach(this::update);
+        Schema schema = schemaWith(table.oid());
+        List<ColumnDescriptor> columns =
+                table.visibleColumns().stream().filter(ColumnDescriptor::notNull).toList();
+        int missing = columns.size() - table.notNulls().size();
+        long nextOid = missing == 0 ? 0 : changes.newIds(missing);
+        Set<String> given = new HashSet<>(written.values());
+        Predicate<String> take = name -> !table.hasConstraint(name) && given.add(name);
+        List<NotNullDescriptor> all = new ArrayList<>();
+        for (ColumnDescriptor column : columns) {
+            List<NotNullDescriptor> above = Hierarchy.notNullsAbove(column.name(), table, schema);
+            boolean isLocal = above.isEmpty() || declared.contains(column.name());
+            NotNullDescriptor known = table.notNullOn(column.name());
+            if (known != null) {
+                all.add(known.withLocal(known.isLocal() || isLocal));
+                continue;
+            }
+            requireInChildren(column.name(), table, schema);
+            String name = written.get(column.name());
+            if (name == null) {
+                name =
+                        !isLocal && take.test(above.getFirst().name())
+                                ? above.getFirst().name()
+                                : DefaultNames.choose(
+                                        table.name(),
+                                        column.name(),
+                                        "not_null",
+                                        each ->
+                                                !schema.hasConstraint(table.schema(), each)
+                                                        && take.test(each));
+            }
+            all.add(new NotNullDescriptor(nextOid++, name, column.id(), isLocal));
+        }
+        if (!all.equals(table.notNulls())) {
+            changes.put(table.withNotNulls(all));
+        }
+    }
+
+    /// The restore of a dump would hand the constraint down, and fail for the child's nulls.
+    private static void requireInChildren(String column, TableDescriptor table, Schema schema) {
+        for (TableDescriptor child : schema.childrenOf(table)) {
+            ColumnDescriptor own = child.column(column);
+            if (own != null && !own.notNull()) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "column \"%s\" cannot be NOT NULL in table \"%s\" but not in its child \"%s\""
+                                        .formatted(column, table.name(), child.name()))
+                        .withHint(
+                                "Set NOT NULL in the child first, or use a CHECK constraint with NO INHERIT.");
+            }
+        }
+    }
+
+    /// Such partitions have no descriptors to hold their constraints.
+    private static void refuseSharedPartitions(TableDescriptor table) {
+        if (table.partitioning() != null) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "the partitions of table \"%s\" have the format of an earlier release"
+                                    .formatted(table.name()))
+                    .withHint(
+                            "Run ADMIN UPGRADE PARTITIONS in a database with POSTGRES_VERSION 15 first.");
+        }
+    }
+
+    private Schema schemaWith(long table) {
+        return schemaOf(changes.catalog().databaseOfTable(table, changes.temporary().database()));
+    }
+
+    private Schema schemaOf(long database) {
+        return database == changes.temporary().database()
+                ? changes.known()
+                : changes.catalog().schema(database);
+    }
+}

@@ -1,0 +1,106 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
+import io.quorate.sql.ddl.schema.NotNullNames;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.parse.ast.AlterAction;
+import io.quorate.sql.parse.ast.Constraint;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.TableStatement.ColumnDefinition;
+import io.quorate.sql.parse.ast.TableStatement.TableConstraint;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The NOT NULL constraints that a statement declares for one table. Once the flags of the columns are set, it gives the
+/// constraints their names, if the database keeps those.
+public final class DeclaredNotNulls {
+    private record Declared(String column, @Nullable String name) {}
+
+    private final List<Declared> declared = new ArrayList<>();
+
+    /// Takes an element of CREATE TABLE, or an action of ALTER TABLE.
+    public void add(Node node) {
+        switch (node) {
+            case ColumnDefinition column ->
+                    column.constraints().forEach(each -> add(each, List.of(column.name())));
+            case TableConstraint element ->
+                    add(
+                            element.constraint(),
+                            element.constraint() instanceof Constraint.Key key
+                                    ? key.columns()
+                                    : List.of());
+            case AlterAction.AddColumn add -> add(add.column());
+            case AlterAction.AddConstraint add -> add(add.constraint(), List.of());
+            case AlterAction.SetNotNull set -> add(set.column(), null);
+            default -> {}
+        }
+    }
+
+    private void add(Constraint constraint, List<Name> columns) {
+        switch (constraint) {
+            case Constraint.NotNull written -> add(columns.getFirst(), written.name());
+            case Constraint.NotNullOn written ->
+                    add(NotNullConstraints.columnOf(written), written.name());
+            case Constraint.Key key when key.primary() ->
+                    columns.forEach(column -> add(column, null));
+            default -> {}
+        }
+    }
+
+    private void add(Name column, @Nullable Name name) {
+        declared.add(new Declared(column.text(), name == null ? null : name.text()));
+    }
+
+    /// LIKE copies the names.
+    void addAllOf(TableDescriptor source) {
+        source.notNulls()
+                .forEach(each ->
+                        declared.add(new Declared(source.columnOf(each).name(), each.name())));
+    }
+
+    public void applyTo(TableDescriptor found, SchemaTransaction changes) {
+        if (declared.isEmpty() || !changes.known().has(Difference.NAMED_NOT_NULL)) {
+            return;
+        }
+        TableDescriptor table = TableChanges.current(changes, found);
+        Set<String> columns = new HashSet<>();
+        Map<String, String> names = new HashMap<>();
+        for (Declared each : declared) {
+            columns.add(each.column());
+            if (each.name() != null && !each.name().equals(names.get(each.column()))) {
+                checkName(each.name(), each.column(), table, names);
+                names.put(each.column(), each.name());
+            }
+        }
+        new NotNullNames(changes).complete(table, columns, names);
+    }
+
+    /// @param earlier by column, the statement's names so far
+    private static void checkName(
+            String name, String column, TableDescriptor table, Map<String, String> earlier) {
+        NotNullDescriptor known = table.notNullOn(column);
+        String other = known == null ? earlier.get(column) : known.name();
+        if (other != null && !other.equals(name)) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "cannot create not-null constraint \"%s\" on column \"%s\" of table \"%s\""
+                                    .formatted(name, column, table.name()))
+                    .withDetail(
+                            "A not-null constraint named \"%s\" already exists for this column."
+                                    .formatted(other));
+        }
+        if (other == null && (table.hasConstraint(name) || earlier.containsValue(name))) {
+            throw ConstraintChanges.taken(table, name);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.quorate.tests.sim.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.common.codec.VersionRange;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A database's version of PostgreSQL applies to revived tables, is restored from a backup, and needs cluster version 5.
+final class PostgresVersionBackupTest {
+    private static final String TO_18 = "ALTER DATABASE quorate POSTGRES_VERSION 18";
+
+    @Test
+    void aRestoredDatabaseKeepsItsVersionAndNames(@TempDir Path directory) {
+        try (BackupCluster source = new BackupCluster(0, 0)) {
+            source.client(() -> {
+                source.sql("CREATE TABLE old (k int NOT NULL)");
+                source.sql("DROP TABLE old");
+                source.sql(TO_18);
+                source.sql("FLASHBACK TABLE old TO BEFORE DROP");
+                source.sql("CREATE TABLE t (k int CONSTRAINT has_k NOT NULL)");
+                source.backup(directory, false, Duration.ZERO);
+                return true;
+            });
+        }
+        try (BackupCluster target = new BackupCluster(1, 1)) {
+            target.client(() -> {
+                target.restore(directory, null);
+                assertThat(target.sql("SHOW server_version")).containsExactly("18.0");
+                assertThat(target.sql("SELECT conname FROM pg_constraint WHERE contype = 'n'"))
+                        .containsExactlyInAnyOrder("has_k", "old_k_not_null");
+                return true;
+            });
+        }
+    }
+
+    @Test
+    void versionFourRefusesTheOption() {
+        try (BackupCluster held = new BackupCluster(0, 0, new VersionRange(4, 4))) {
+            held.client(() -> {
+                held.sql("CREATE DATABASE older POSTGRES_VERSION 15");
+                for (String statement :
+                        List.of(TO_18, "CREATE DATABASE newer POSTGRES_VERSION 18")) {
+                    assertThatThrownBy(() -> held.sql(statement))
+                            .hasMessageContaining("needs cluster version 5");
+                }
+                return true;
+            });
+        }
+    }
+}
