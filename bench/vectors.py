@@ -1,0 +1,205 @@
+"""The steps of vectors.sh, which sets their variables. Usage: vectors.py FOLDER STEP [SIDE PORT]."""
+
+import collections
+import os
+import statistics
+import struct
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import numpy
+import psycopg
+from psycopg.adapt import Dumper
+
+ROWS, DIMENSIONS, QUERIES, CLIENTS, ROUNDS = (
+    int(os.environ[name]) for name in ("ROWS", "DIMENSIONS", "QUERIES", "CLIENTS", "ROUNDS")
+)
+RECALL, SECONDS, WARM_UP = (float(os.environ[name]) for name in ("RECALL", "SECONDS_PER_RUN", "WARM_UP_SECONDS"))
+WORK = Path(sys.argv[1])
+SPARE = ROWS // 2  # vectors for later inserts
+NEAREST = 10
+CLUSTERS, LATENT_DIMENSIONS, NOISE = 200, 32, 0.3
+EF_SEARCH = (10, 12, 15, 20, 25, 30, 40, 50, 60, 80, 100, 125, 150, 200, 250, 300, 400, 500, 700, 1000)
+SEARCH = f"select id from item order by embedding <=> %b limit {NEAREST}"
+INDEX = "create index nearest on item using hnsw (embedding vector_cosine_ops)"
+
+
+def generate():
+    count = QUERIES + ROWS + SPARE
+    random = numpy.random.default_rng(1)
+    if os.environ.get("EMBEDDINGS"):
+        vectors = random.permutation(numpy.load(os.environ["EMBEDDINGS"]))[:count].astype("f4")
+        if len(vectors) < count:
+            sys.exit(f"EMBEDDINGS has {len(vectors)} rows, and {count} are needed")
+    else:
+        # Like embeddings, they lie near a subspace. Each cluster is as wide as the spread of the centres.
+        def normal(*shape):
+            return random.standard_normal(shape, dtype="f4")
+
+        latent = normal(CLUSTERS, LATENT_DIMENSIONS)[random.integers(CLUSTERS, size=count)]
+        vectors = (latent + normal(count, LATENT_DIMENSIONS)) @ normal(LATENT_DIMENSIONS, DIMENSIONS)
+        vectors += NOISE * vectors.std() * normal(count, DIMENSIONS)
+    numpy.save(WORK / "vectors.npy", vectors / numpy.linalg.norm(vectors, axis=1, keepdims=True))
+
+
+def report():
+    figures = collections.defaultdict(lambda: collections.defaultdict(list))
+    for line in (WORK / "results").read_text().splitlines():
+        measure, side, figure = line.split("\t")
+        figures[measure][side].append(float(figure))
+    print("| Measure | Quorate | PostgreSQL | Times as fast as PostgreSQL |\n|---|---|---|---|")
+    for measure, sides in figures.items():
+        ours, theirs = (statistics.median(sides[side]) for side in ("Quorate", "PostgreSQL"))
+        ratio = f"{ours / theirs:.2f}" if "per second" in measure else ""
+        print(f"| {measure} | {ours:.5g} | {theirs:.5g} | {ratio} |")
+
+
+class VectorDumper(Dumper):
+    format = psycopg.pq.Format.BINARY
+
+    def dump(self, vector):
+        return struct.pack(">HH", len(vector), 0) + vector.astype(">f4").tobytes()
+
+
+class Side:
+    """The steps that run on each server. The row with id n holds `vectors[n]`."""
+
+    def __init__(self, name, port):
+        self.name, self.port = name, port
+        self.queries, self.vectors = numpy.split(numpy.load(WORK / "vectors.npy"), [QUERIES])
+        self.session = self.connect()
+
+    def load(self):
+        self.session.execute("create extension vector")
+        with self.session.transaction():
+            self.create_table()
+            with self.session.cursor().copy("copy item from stdin (format binary)") as copy:
+                copy.set_types(["int4", "bytea"])
+                for n in range(ROWS):
+                    copy.write_row((n, VectorDumper(numpy.ndarray).dump(self.vectors[n])))
+        self.session.execute("vacuum analyze item")
+
+    def exact(self):
+        recall = self.recall(self.truth(0))
+        if recall < 0.995:  # rounding may swap the tenth and the eleventh
+            sys.exit(f"exact searches on {self.name} have a recall of {recall}")
+        self.note("Exact searches per second", self.search_rate(SECONDS))
+
+    def build(self):
+        if self.name == "PostgreSQL":  # it builds far more slowly once the graph outgrows this
+            self.session.execute("set maintenance_work_mem = '1GB'")
+        began = time.monotonic()
+        self.session.execute(INDEX)
+        self.note("Build, rows per second", ROWS / (time.monotonic() - began))
+        self.note("Default recall after the build", self.index_recall(self.truth(0)))
+
+    def tune(self):
+        truth = self.truth(0)
+        for ef_search in EF_SEARCH:
+            self.session.execute(f"set hnsw.ef_search = {ef_search}")
+            recall = self.index_recall(truth)
+            if recall >= RECALL:
+                break
+        else:
+            sys.exit(f"{self.name} reaches a recall of only {recall}")
+        (WORK / f"{self.name}.ef_search").write_text(str(ef_search))
+        self.note("hnsw.ef_search of the searches", ef_search)
+        self.note("Recall of the searches", recall)
+        self.search_rate(WARM_UP)
+
+    def search(self):
+        self.session.execute("set hnsw.ef_search = " + (WORK / f"{self.name}.ef_search").read_text())
+        self.require_index()
+        self.note("Searches per second, 1 client", self.search_rate(SECONDS))
+
+    def warm_inserts(self):
+        self.insert_rate(WARM_UP)
+
+    def insert(self):
+        self.note(f"Inserts per second, {CLIENTS} clients", self.insert_rate(SECONDS))
+
+    def grow(self):
+        self.session.execute("drop table item")
+        self.create_table()
+        self.session.execute(INDEX)
+        self.note("Growth from empty, rows per second", self.insert_all(range(ROWS)))
+        self.note("Default recall after growth from empty", self.index_recall(self.truth(0)))
+        for first in range(0, SPARE, 1000):
+            end = min(first + 1000, SPARE)
+            self.session.execute("delete from item where id >= %s and id < %s", (first, end))
+            self.insert_all(range(ROWS + first, ROWS + end))
+        self.note("Default recall after replacing half", self.index_recall(self.truth(SPARE)))
+
+    def connect(self):
+        session = psycopg.connect(
+            host="127.0.0.1", port=self.port, user="quorate", dbname="quorate", autocommit=True, prepare_threshold=0
+        )
+        session.adapters.register_dumper(numpy.ndarray, VectorDumper)
+        return session
+
+    def create_table(self):
+        self.session.execute(f"create table item (id int primary key, embedding vector({self.vectors.shape[1]}))")
+
+    def note(self, measure, figure):
+        with open(WORK / "results", "a") as results:
+            for out in results, sys.stderr:
+                print(measure, self.name, figure, sep="\t", file=out)
+
+    def truth(self, first):
+        """Returns the nearest ids for each query, among the ROWS that begin with `first`."""
+        similarities = self.queries @ self.vectors[first : first + ROWS].T
+        return [set(first + numpy.argpartition(each, -NEAREST)[-NEAREST:]) for each in similarities]
+
+    def nearest(self, query):
+        return {n for (n,) in self.session.execute(SEARCH, (query,))}
+
+    def recall(self, truth):
+        return statistics.mean(len(self.nearest(query) & ids) / NEAREST for query, ids in zip(self.queries, truth))
+
+    def index_recall(self, truth):
+        self.require_index()
+        return self.recall(truth)
+
+    def require_index(self):
+        self.session.execute("set enable_seqscan = off")
+        plan = self.session.execute("explain " + SEARCH, (self.queries[0],)).fetchall()
+        if "using nearest" not in str(plan):
+            sys.exit(f"{self.name} does not use the index: {plan}")
+
+    def search_rate(self, seconds):
+        began, count = time.monotonic(), 0
+        while time.monotonic() < began + seconds:
+            self.nearest(self.queries[count % QUERIES])
+            count += 1
+        return count / (time.monotonic() - began)
+
+    def insert_rate(self, seconds):
+        """Inserts until the time or this round's share of the spare vectors is used up."""
+        (first,) = self.session.execute("select max(id) + 1 from item").fetchone()
+        return self.insert_all(range(first, first + SPARE // (ROUNDS + 1)), seconds)
+
+    def insert_all(self, ids, seconds=float("inf")):
+        """Inserts each row in its own transaction, from all clients, and returns the rows per second."""
+        sessions = [self.connect() for _ in range(CLIENTS)]
+        began = time.monotonic()
+
+        def client(number):
+            count = 0
+            with sessions[number] as session:
+                for n in ids[number::CLIENTS]:
+                    if time.monotonic() >= began + seconds:
+                        break
+                    session.execute("insert into item values (%s::int, %b)", (n, self.vectors[n]))
+                    count += 1
+            return count
+
+        with ThreadPoolExecutor(CLIENTS) as threads:
+            return sum(threads.map(client, range(CLIENTS))) / (time.monotonic() - began)
+
+
+if len(sys.argv) > 3:
+    getattr(Side(*sys.argv[3:]), sys.argv[2])()
+else:
+    {"generate": generate, "report": report}[sys.argv[2]]()
