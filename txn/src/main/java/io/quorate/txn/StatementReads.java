@@ -86,7 +86,8 @@ final class StatementReads {
                     scan(ranges, ScanOptions.first(rowsMax, false)), rowsMax, bytesMax);
         }
         ValueBudget budget = ValueBudget.stopping(bytesMax);
-        List<List<KeyValue>> fronts = view.reader().scanFronts(ranges, rowsMax, budget);
+        List<List<KeyValue>> fronts =
+                view.reader().scanFronts(ranges, rowsMax, ranges.size(), budget);
         return budget.isStopped() ? null : fronts;
     }
 
@@ -111,7 +112,10 @@ final class StatementReads {
             }
             return cursors;
         }
-        List<List<KeyValue>> fronts = view.reader().scanFronts(unread, options.firstRows(), budget);
+        List<List<KeyValue>> fronts =
+                view.reader()
+                        .scanFronts(
+                                unread, options.firstRows(), options.rangesPerRequest(), budget);
         for (int i = 0; i < fronts.size(); i++) {
             List<KeyValue> front = fronts.get(i);
             if (front.size() < options.firstRows()) {

@@ -12,6 +12,7 @@ public final class HeapBudget {
     private final MemoryPool preparedPlans;
     private final MemoryPool backups;
     private final MemoryPool referenceTables;
+    private final MemoryPool vectorCache;
 
     public HeapBudget(long heapBytes) {
         this.heapBytes = heapBytes;
@@ -21,6 +22,7 @@ public final class HeapBudget {
         preparedPlans = new MemoryPool("prepared plans", heapBytes / 16, total);
         backups = new MemoryPool("backup memory", heapBytes / 4, total);
         referenceTables = new MemoryPool("reference tables", heapBytes / 8, total);
+        vectorCache = new MemoryPool("vector index cache", heapBytes / 16, total);
     }
 
     public static HeapBudget ofThisProcess() {
@@ -55,6 +57,15 @@ public final class HeapBudget {
     /// The copies of reference tables.
     public MemoryPool referenceTables() {
         return referenceTables;
+    }
+
+    /// The cached centroids and postings of vector indexes.
+    public MemoryPool vectorCache() {
+        return vectorCache;
+    }
+
+    public long vectorCacheBytesMax() {
+        return heapBytes / 16;
     }
 
     public long planCacheBytesMax() {

@@ -26,6 +26,7 @@ public enum ClusterFeature {
     UNFOLLOWED_CHANGES(5, "a record of what a subscription does not follow"),
     CONNECTION_OPTIONS(5, "an option of this connection string"),
     LONG_TERMS(5, "an inverted index with long terms"),
+    VECTOR_INDEXES(5, "a vector index"),
     COMMIT_NOTICES(5, "a notice of a commit"),
     ANNOUNCED_ROWS(5, "an announcement of a schema version with its rows"),
     COMPUTED_ORDER(5, "a fragment that orders rows by a computed value"),

@@ -44,6 +44,7 @@ import io.quorate.sql.ddl.schema.DeadStorages;
 import io.quorate.sql.ddl.schema.ReferenceCatalog;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TemporaryRows;
+import io.quorate.sql.ddl.vector.VectorIndexJobs;
 import io.quorate.sql.exec.RowClosures;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.feed.slot.SlotKeeper;
@@ -230,6 +231,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
         forwarding = delegates.gateway();
         backups = factory.backups(services, this::changeSchema);
         components.onStop(services.plans().budget()::close);
+        components.onStop(memory.vectorCache()::close);
         components.onStop(services.notifications()::stop);
         components.onStop(
                 transactions.copyReferenceTables(
@@ -443,6 +445,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                                 jobs(),
                                 new UpgradeSessions()));
         jobs().schedule(new JobResumer(schemas, this::resumeIndexJobs));
+        jobs().schedule(new VectorIndexJobs(schemas, services.locks()::isHost));
     }
 
     /// Runs subscriptions from now on. For Quorate's own modules: its type is internal, so any release may change it.

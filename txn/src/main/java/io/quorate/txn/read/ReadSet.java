@@ -58,7 +58,9 @@ public final class ReadSet {
     public void exclude(KeyRange range) {
         lock.lock();
         try {
-            excluded.add(range);
+            if (!isExcluded(range)) {
+                excluded.add(range);
+            }
         } finally {
             lock.unlock();
         }

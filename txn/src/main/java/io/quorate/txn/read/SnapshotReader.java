@@ -281,7 +281,7 @@ public final class SnapshotReader {
     public List<@Nullable List<KeyValue>> scanEach(List<KeyRange> ranges, int rowsMax) {
         Check.that(reads == null, "prefetched rows count as read when they are used");
         ValueBudget budget = ValueBudget.stopping(Transaction.SCAN_EACH_BYTES_MAX);
-        List<List<KeyValue>> fronts = frontOfEach(ranges, rowsMax, budget);
+        List<List<KeyValue>> fronts = frontOfEach(ranges, rowsMax, PART_KEYS_MAX, budget);
         if (budget.isStopped()) {
             return Collections.nCopies(ranges.size(), null);
         }
@@ -294,8 +294,10 @@ public final class SnapshotReader {
     /// stops.
     ///
     /// @param ranges in order, without overlaps
-    public List<List<KeyValue>> scanFronts(List<KeyRange> ranges, int rows, ValueBudget budget) {
-        List<List<KeyValue>> fronts = frontOfEach(ranges, rows, budget);
+    public List<List<KeyValue>> scanFronts(
+            List<KeyRange> ranges, int rows, int rangesPerRequest, ValueBudget budget) {
+        List<List<KeyValue>> fronts =
+                frontOfEach(ranges, rows, Math.min(rangesPerRequest, PART_KEYS_MAX), budget);
         StatementMemory.need(fronts.isEmpty() ? 0 : budget.bytes());
         for (int i = 0; reads != null && i < fronts.size(); i++) {
             KeyRange range = ranges.get(i);
@@ -334,7 +336,7 @@ public final class SnapshotReader {
 
     /// Up to `rowsMax` rows of each range. Empty if the budget stops.
     private List<List<KeyValue>> frontOfEach(
-            List<KeyRange> ranges, int rowsMax, ValueBudget budget) {
+            List<KeyRange> ranges, int rowsMax, int rangesPerRequest, ValueBudget budget) {
         IndexCopy copy = copyOf(ranges);
         if (copy != null) {
             return frontsFrom(copy, ranges, rowsMax, budget);
@@ -344,8 +346,8 @@ public final class SnapshotReader {
         some.removeIf(KeyRange::isEmpty);
         for (List<KeyRange> batch :
                 calls.batches(some, KeyRange::start, range -> range.start().length())) {
-            for (int from = 0; from < batch.size(); from += PART_KEYS_MAX) {
-                int to = Math.min(from + PART_KEYS_MAX, batch.size());
+            for (int from = 0; from < batch.size(); from += rangesPerRequest) {
+                int to = Math.min(from + rangesPerRequest, batch.size());
                 parts.add(batch.subList(from, to));
             }
         }

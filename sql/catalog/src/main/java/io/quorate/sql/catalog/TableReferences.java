@@ -104,10 +104,10 @@ record TableReferences(TableDescriptor table, References out) {
     }
 
     private void addOperatorClasses(CommentTarget self, IndexDescriptor index) {
-        IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
-        if (inverted != null) {
-            for (IndexAttribute.ColumnClass each : inverted.classes()) {
-                OperatorClass used = OperatorClasses.named(inverted.method(), each.name());
+        IndexAttribute.Using using = index.attribute(IndexAttribute.Using.class);
+        if (using != null) {
+            for (IndexAttribute.ColumnClass each : using.classes()) {
+                OperatorClass used = OperatorClasses.named(using.method(), each.name());
                 if (used != null && used.extension() != null) {
                     out.add(self, new Reference.NamedExtension(used.extension()), Type.NORMAL);
                 }

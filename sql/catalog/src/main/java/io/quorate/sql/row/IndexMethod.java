@@ -58,12 +58,39 @@ enum IndexMethod {
                 TableRows rows, IndexDescriptor index, ByteSlice key, ByteSlice value) {
             return TermKeys.referenceOf(key);
         }
+    },
+
+    /// One entry with the row's vector, unless that has no distance to others.
+    VECTOR {
+        @Override
+        List<IndexEntry> entries(
+                TableRows rows, IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
+            Object vector = rows.valueOf(index, 0, row);
+            if (vector == null
+                    || !VectorEntries.hasDistance(
+                            VectorEntries.orderingOf(index).distance(), vector)) {
+                return List.of();
+            }
+            ByteSlice key =
+                    new VectorKeys(rows.table(), index)
+                            .key(VectorKeys.Section.ENTRIES, rows.referenceOf(rowKey));
+            return List.of(
+                    new IndexEntry(
+                            key, VectorEntries.encode(rows.typeOf(index, 0), vector), false, 0));
+        }
+
+        @Override
+        ByteSlice referenceOf(
+                TableRows rows, IndexDescriptor index, ByteSlice key, ByteSlice value) {
+            return VectorKeys.referenceOf(key);
+        }
     };
 
     static IndexMethod of(IndexDescriptor index) {
         return switch (index.method()) {
             case BTREE -> ORDERED;
             case INVERTED -> INVERTED;
+            case VECTOR -> VECTOR;
         };
     }
 

@@ -1,16 +1,16 @@
 package io.quorate.sql.row;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.catalog.builtin.InstalledClasses;
+import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.inverted.OperatorClass;
-import io.quorate.sql.inverted.opclass.OperatorClasses;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -41,20 +41,9 @@ public final class IndexTerms {
                         : LONG_TERM_BYTES_MAX;
     }
 
-    /// One for each column; none for an ordered index.
+    /// One for each column; none unless the index is inverted.
     public static List<OperatorClass> classesOf(IndexDescriptor index) {
-        IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
-        if (inverted == null) {
-            return List.of();
-        }
-        List<OperatorClass> classes = new ArrayList<>(inverted.classes().size());
-        for (IndexAttribute.ColumnClass each : inverted.classes()) {
-            classes.add(
-                    Check.present(
-                            OperatorClasses.named(inverted.method(), each.name()),
-                            "a stored operator class exists"));
-        }
-        return classes;
+        return index.offers(Capability.TERM_SEARCH) ? InstalledClasses.of(index) : List.of();
     }
 
     /// Whether an error says that a value has too many or too long terms for the index.

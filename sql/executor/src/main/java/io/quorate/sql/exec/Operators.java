@@ -39,12 +39,14 @@ import io.quorate.sql.exec.scan.GivenOperator;
 import io.quorate.sql.exec.scan.IndexScanOperator;
 import io.quorate.sql.exec.scan.StagedOperator;
 import io.quorate.sql.exec.scan.TableScanOperator;
+import io.quorate.sql.exec.scan.VectorScanOperator;
 import io.quorate.sql.exec.scan.ViewScanOperator;
 import io.quorate.sql.exec.sort.IncrementalSortOperator;
 import io.quorate.sql.exec.sort.MergeAppendOperator;
 import io.quorate.sql.exec.sort.SortOperator;
 import io.quorate.sql.exec.sort.TopRowsOperator;
 import io.quorate.sql.exec.window.WindowOperator;
+import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.RowOrigin;
 import io.quorate.sql.plan.explain.Meter;
@@ -82,7 +84,10 @@ final class Operators implements OperatorFactory {
         }
         return switch (node) {
             case PlanNode.TableScan scan -> new TableScanOperator(scan, frame);
-            case PlanNode.IndexScan scan -> new IndexScanOperator(scan, frame);
+            case PlanNode.IndexScan scan ->
+                    scan.access().kind() == IndexAccess.Kind.NEAREST
+                            ? new VectorScanOperator(scan, frame)
+                            : new IndexScanOperator(scan, frame);
             case PlanNode.ViewScan scan -> new ViewScanOperator(scan, frame);
             case PlanNode.Values values -> new RowOperators.ValuesOperator(values, frame);
             case PlanNode.FunctionScan scan -> new SetOperators.FunctionScanOperator(scan, frame);

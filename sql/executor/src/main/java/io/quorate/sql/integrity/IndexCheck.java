@@ -6,11 +6,14 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.exec.nearest.PartitionCheck;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.row.VectorKeys;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.StatementAccess;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +70,17 @@ final class IndexCheck {
 
     /// Called after the lookups for all rows.
     void finish() {
+        checkCount();
+        if (index.offers(Capability.NEAREST_SEARCH)) {
+            try {
+                PartitionCheck.run(statement, table.table(), index);
+            } catch (CorruptBytes cause) {
+                throw corrupt("is inconsistent: " + cause.getMessage());
+            }
+        }
+    }
+
+    private void checkCount() {
         long entries = countEntries();
         if (entries == expectedEntries) {
             return;
@@ -123,7 +137,11 @@ final class IndexCheck {
     }
 
     private Transaction.RowCursor scan() {
-        return statement.scan(Keys.ofIndex(table.table(), index), false, 0);
+        KeyRange entries =
+                index.offers(Capability.NEAREST_SEARCH)
+                        ? new VectorKeys(table.table(), index).range(VectorKeys.Section.ENTRIES)
+                        : Keys.ofIndex(table.table(), index);
+        return statement.scan(entries, false, 0);
     }
 
     private boolean isBackedByRow(ByteSlice key, ByteSlice value) {

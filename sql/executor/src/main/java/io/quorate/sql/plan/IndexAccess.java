@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param conditions the conjuncts that the spans and the search come from
 /// @param implied the predicate of a partial index
 /// @param guard null unless the table is a partition that may be pruned
+/// @param nearest null unless the kind is [Kind#NEAREST]
 public record IndexAccess(
         IndexDescriptor index,
         Kind kind,
@@ -28,7 +29,8 @@ public record IndexAccess(
         boolean reverse,
         List<Expr> conditions,
         List<Expr> implied,
-        @Nullable PartitionGuard guard) {
+        @Nullable PartitionGuard guard,
+        @Nullable Nearest nearest) {
     public enum Kind {
         /// Whole keys of a unique index.
         POINTS,
@@ -36,7 +38,29 @@ public record IndexAccess(
         /// Ranges of several indexes, and perhaps a search.
         UNION,
         /// A search alone, which gives its rows in ascending order of their keys.
-        TERMS
+        TERMS,
+        /// All rows, in approximate order of a distance.
+        NEAREST
+    }
+
+    /// The search of a vector index.
+    ///
+    /// @param distance between `indexed`, which is over the table's row, and `query`, which needs no row
+    /// @param selectivity the fraction of candidates that are expected to pass the scan's filter
+    public record Nearest(Expr distance, Scalar indexed, Scalar query, double selectivity) {}
+
+    public static IndexAccess of(IndexDescriptor index, Nearest nearest) {
+        return new IndexAccess(
+                index,
+                Kind.NEAREST,
+                List.of(),
+                null,
+                null,
+                false,
+                List.of(),
+                List.of(),
+                null,
+                nearest);
     }
 
     /// What a row must satisfy, before any filter, when a search finds more than its conditions admit.
@@ -81,21 +105,51 @@ public record IndexAccess(
 
     public IndexAccess withConditions(List<Expr> newConditions) {
         return new IndexAccess(
-                index, kind, spans, search, recheck, reverse, newConditions, implied, guard);
+                index,
+                kind,
+                spans,
+                search,
+                recheck,
+                reverse,
+                newConditions,
+                implied,
+                guard,
+                nearest);
     }
 
     public IndexAccess withGuard(@Nullable PartitionGuard newGuard) {
         return new IndexAccess(
-                index, kind, spans, search, recheck, reverse, conditions, implied, newGuard);
+                index,
+                kind,
+                spans,
+                search,
+                recheck,
+                reverse,
+                conditions,
+                implied,
+                newGuard,
+                nearest);
     }
 
     public IndexAccess withRecheck(Recheck newRecheck) {
         return new IndexAccess(
-                index, kind, spans, search, newRecheck, reverse, conditions, implied, guard);
+                index,
+                kind,
+                spans,
+                search,
+                newRecheck,
+                reverse,
+                conditions,
+                implied,
+                guard,
+                nearest);
     }
 
     /// What it computes before it reads an index.
     public Stream<Scalar> operands() {
+        if (nearest != null) {
+            return Stream.of(nearest.query());
+        }
         return Stream.concat(
                 spans.stream()
                         .flatMap(span -> span.columns().stream())
@@ -123,6 +177,9 @@ public record IndexAccess(
     }
 
     public String indexNames() {
+        if (nearest != null) {
+            return index.name();
+        }
         if (spans.stream().anyMatch(Span::byRowKey)) {
             return "ctid";
         }

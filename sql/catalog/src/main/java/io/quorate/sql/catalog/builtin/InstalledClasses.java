@@ -1,20 +1,40 @@
 package io.quorate.sql.catalog.builtin;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.part.IndexAttribute;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.inverted.opclass.GistClass;
 import io.quorate.sql.inverted.opclass.OperatorClasses;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.cast.Casts;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The operator classes of inverted indexes that a database has: the built-in ones, and those of its extensions.
+/// The operator classes of inverted and vector indexes that a database has: the built-in ones, and those of its extensions.
 public final class InstalledClasses {
     private InstalledClasses() {}
+
+    /// One for each column; none for an ordered index.
+    public static List<OperatorClass> of(IndexDescriptor index) {
+        IndexAttribute.Using using = index.attribute(IndexAttribute.Using.class);
+        if (using == null) {
+            return List.of();
+        }
+        List<OperatorClass> classes = new ArrayList<>(using.classes().size());
+        for (IndexAttribute.ColumnClass each : using.classes()) {
+            classes.add(
+                    Check.present(
+                            OperatorClasses.named(using.method(), each.name()),
+                            "a stored operator class exists"));
+        }
+        return classes;
+    }
 
     public static List<OperatorClass> all(Schema schema) {
         return OperatorClasses.all().stream()

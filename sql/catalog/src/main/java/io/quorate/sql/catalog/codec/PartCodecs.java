@@ -38,7 +38,8 @@ final class PartCodecs {
                             .with(4, IndexAttribute.UnicodeClasses.class)
                             .with(5, IndexAttribute.HashSharded.class)
                             .with(6, IndexAttribute.BtreeClasses.class)
-                            .with(7, IndexAttribute.LongTerms.class));
+                            .with(7, IndexAttribute.LongTerms.class)
+                            .with(8, IndexAttribute.Vector.class));
 
     record QueryLayout(String sql, List<String> searchPath, List<StoredQuery.Source> sources) {}
 

@@ -25,19 +25,10 @@ public enum AccessMethod {
     },
 
     /// An entry for each term of each column.
-    INVERTED(Capability.TERM_SEARCH) {
-        @Override
-        public List<ColumnDescriptor> sortColumns(
-                List<ColumnDescriptor> columns, IndexDescriptor index) {
-            return List.of();
-        }
+    INVERTED(Capability.TERM_SEARCH),
 
-        @Override
-        public @Nullable Collation defaultCollation(
-                ColumnDescriptor column, @Nullable IcuLocale ofDatabase) {
-            return null;
-        }
-    };
+    /// One entry for a row, with its vector, and partitions that follow the entries through a queue.
+    VECTOR(Capability.NEAREST_SEARCH);
 
     public enum Capability {
         /// Finds the rows in a range of column values, in the order of the columns.
@@ -45,7 +36,9 @@ public enum AccessMethod {
         /// An entry stands for one row and holds its column values, so that the row need not be read.
         RETURN_COLUMNS,
         /// Finds the rows that have the terms of an operator class.
-        TERM_SEARCH
+        TERM_SEARCH,
+        /// Finds the rows whose vectors are probably nearest to a given one.
+        NEAREST_SEARCH
     }
 
     @SuppressWarnings("ImmutableEnumChecker")
@@ -62,10 +55,14 @@ public enum AccessMethod {
     /// The columns whose values are encoded at the start of an entry's key.
     ///
     /// @param columns all columns of the index
-    public abstract List<ColumnDescriptor> sortColumns(
-            List<ColumnDescriptor> columns, IndexDescriptor index);
+    public List<ColumnDescriptor> sortColumns(
+            List<ColumnDescriptor> columns, IndexDescriptor index) {
+        return List.of();
+    }
 
     /// The [ColumnOrder#collation] of a column that has no COLLATE clause in the index.
-    public abstract @Nullable Collation defaultCollation(
-            ColumnDescriptor column, @Nullable IcuLocale ofDatabase);
+    public @Nullable Collation defaultCollation(
+            ColumnDescriptor column, @Nullable IcuLocale ofDatabase) {
+        return null;
+    }
 }

@@ -12,13 +12,53 @@ public sealed interface IndexAttribute {
         return this;
     }
 
+    /// An access method other than `btree`, as CREATE INDEX named it.
+    interface Using {
+        String method();
+
+        /// One for each column.
+        List<ColumnClass> classes();
+
+        /// Those of WITH, as `name=value`.
+        List<String> options();
+    }
+
+    /// The index finds the approximate nearest neighbours of a vector.
+    ///
+    /// @param method `hnsw` or `ivfflat`, which store the same
+    record Vector(String method, String operatorClass, List<String> options)
+            implements IndexAttribute, Using {
+        public Vector {
+            options = List.copyOf(options);
+        }
+
+        @Override
+        public List<ColumnClass> classes() {
+            return List.of(new ColumnClass(operatorClass, List.of()));
+        }
+
+        @Override
+        public Vector withoutOptions() {
+            return new Vector(method, operatorClass, List.of());
+        }
+
+        public int option(String name, int ifAbsent) {
+            for (String option : options) {
+                if (option.startsWith(name + "=")) {
+                    return Integer.parseInt(option.substring(name.length() + 1).strip());
+                }
+            }
+            return ifAbsent;
+        }
+    }
+
     /// The index is inverted: it has an entry for each term of each column.
     ///
     /// @param method as written in USING: `gin` or `gist`
     /// @param classes one for each column
     /// @param options of WITH, as `name=value`; they are only shown
     record Inverted(String method, List<ColumnClass> classes, List<String> options)
-            implements IndexAttribute {
+            implements IndexAttribute, Using {
         public Inverted {
             classes = List.copyOf(classes);
             options = List.copyOf(options);

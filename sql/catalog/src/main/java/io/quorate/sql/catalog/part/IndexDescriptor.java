@@ -222,7 +222,7 @@ public record IndexDescriptor(
         return RecordCopy.of(this).set(IndexDescriptor::attributes).to(all).build();
     }
 
-    public <A extends IndexAttribute> @Nullable A attribute(Class<A> kind) {
+    public <A> @Nullable A attribute(Class<A> kind) {
         for (int i = 0; i < attributes.size(); i++) {
             if (kind.isInstance(attributes.get(i))) {
                 return kind.cast(attributes.get(i));
@@ -262,6 +262,9 @@ public record IndexDescriptor(
     }
 
     public AccessMethod method() {
+        if (attribute(IndexAttribute.Vector.class) != null) {
+            return AccessMethod.VECTOR;
+        }
         return attribute(IndexAttribute.Inverted.class) == null
                 ? AccessMethod.BTREE
                 : AccessMethod.INVERTED;

@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
+import io.quorate.sql.catalog.part.AccessMethod;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
@@ -104,6 +105,9 @@ public final class CatalogVersions {
                 table.secondary().stream()
                         .anyMatch(index -> index.attribute(IndexAttribute.LongTerms.class) != null),
                 ClusterFeature.LONG_TERMS);
+        required.addIf(
+                table.secondary().stream().anyMatch(index -> index.method() == AccessMethod.VECTOR),
+                ClusterFeature.VECTOR_INDEXES);
         for (ColumnDescriptor column : table.columns()) {
             required.add(column.type());
             addConstants(column.defaultSql());

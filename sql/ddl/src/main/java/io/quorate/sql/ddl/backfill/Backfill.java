@@ -8,11 +8,13 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.vector.VectorMaintenance;
 import io.quorate.sql.exclusion.Conflict;
 import io.quorate.sql.exclusion.ExclusionIndex;
 import io.quorate.sql.exec.Execution;
@@ -124,6 +126,13 @@ public final class Backfill {
                 () ->
                         BuildPlan.ofIndexes(
                                 mapping.target().table(), session.generatedColumns(table)));
+        // With a kept snapshot the entries are uncommitted, and are partitioned in the background
+        // later.
+        if (index.offers(Capability.NEAREST_SEARCH)
+                && !changes.keepsSnapshot()
+                && !Schema.isTemporary(table.schema())) {
+            new VectorMaintenance(changes.loads().manager(), table, index).finishBuild();
+        }
     }
 
     /// Computes the entries of an index in the session.

@@ -7,10 +7,12 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dependency.Uses;
+import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.vector.VectorMaintenance;
 import io.quorate.sql.exec.backfill.BuildOwner;
 import io.quorate.sql.exec.backfill.BuildPlan;
 import io.quorate.sql.exec.backfill.RowMapping;
@@ -74,6 +76,9 @@ final class ConcurrentBuild implements BuildOwner.Concurrent {
             backfill.run(mapping, this, rowsTotal);
         } finally {
             releaseSnapshot();
+        }
+        if (rows.index().offers(Capability.NEAREST_SEARCH)) {
+            new VectorMaintenance(schemas, mapping.target().table(), rows.index()).finishBuild();
         }
     }
 

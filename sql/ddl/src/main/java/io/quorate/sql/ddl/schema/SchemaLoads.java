@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.schema;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dependency.Uses;
+import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.exec.load.PageWriter;
@@ -10,6 +11,7 @@ import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.row.VectorKeys;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -46,7 +48,23 @@ public final class SchemaLoads {
         return isUnseen
                 && isLoadable(table, changes.known(), isReplica)
                 && !changes.keepsSnapshot()
-                && Keys.ofTable(table).stream().noneMatch(changes.transaction()::hasTouched);
+                && Keys.ofTable(table).stream().noneMatch(changes.transaction()::hasTouched)
+                && table.secondary().stream().noneMatch(index -> needsQueue(table, index));
+    }
+
+    /// Whether it is a vector index that was partitioned. It learns of new entries only by queue records, which a load does not write.
+    private boolean needsQueue(TableDescriptor table, IndexDescriptor index) {
+        return index.offers(Capability.NEAREST_SEARCH)
+                && changes.transaction()
+                                .statement()
+                                .constraints()
+                                .getNewest(
+                                        new VectorKeys(table, index).key(VectorKeys.Section.HEAD))
+                        != null;
+    }
+
+    public SchemaManager manager() {
+        return manager;
     }
 
     /// Whether the table's definition allows a bulk load.

@@ -319,11 +319,13 @@ public final class SchemaManager {
         return begin(LockMode.PESSIMISTIC, readOnly);
     }
 
-    /// These transactions never wait for a client, and may scan a whole table, so they have no age limit.
     private InternalTransaction begin(LockMode mode, boolean readOnly) {
-        InternalTransaction transaction =
-                transactions.begin(
-                        new TransactionOptions(Isolation.READ_COMMITTED, mode, readOnly, false, 0));
+        return begin(new TransactionOptions(Isolation.READ_COMMITTED, mode, readOnly, false, 0));
+    }
+
+    /// These transactions never wait for a client, and may scan a whole table, so they have no age limit.
+    public InternalTransaction begin(TransactionOptions options) {
+        InternalTransaction transaction = transactions.begin(options);
         transaction.suspendAgeLimit();
         return transaction;
     }

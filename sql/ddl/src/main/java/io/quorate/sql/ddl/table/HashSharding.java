@@ -90,6 +90,9 @@ public final class HashSharding {
         if (buckets > 0 && index.method() == AccessMethod.INVERTED) {
             throw unsupported("an inverted index");
         }
+        if (buckets > 0 && index.method() == AccessMethod.VECTOR) {
+            throw unsupported("a vector index");
+        }
         rebuilds.reshard(table, index.oid(), buckets, session);
     }
 }

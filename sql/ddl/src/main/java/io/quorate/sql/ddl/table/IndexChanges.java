@@ -22,6 +22,7 @@ import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
@@ -136,7 +137,10 @@ public final class IndexChanges {
                         ? table
                         : table.withColumns(all, table.nextColumnId() + hidden.size());
         List<ColumnDescriptor> indexed = widened.columnsOf(index).subList(0, ids.size());
-        if (InvertedIndexes.isAskedFor(statement)) {
+        boolean isVector = VectorClasses.isMethod(statement.method());
+        if (isVector) {
+            index = index.with(VectorIndexes.define(statement, indexed.getFirst().type(), session));
+        } else if (InvertedIndexes.isAskedFor(statement)) {
             HashSharding.refuse(statement.storage(), "an inverted index");
             index = index.with(InvertedIndexes.define(statement, indexed, session));
             if (session.changes().allows(ClusterFeature.LONG_TERMS)) {
@@ -148,7 +152,9 @@ public final class IndexChanges {
             index = BtreeOperatorClasses.applied(statement, index, indexed, session);
         }
         StorageHints.accept(
-                HashSharding.others(statement.storage()), statement.tablespace(), session);
+                isVector ? List.of() : HashSharding.others(statement.storage()),
+                statement.tablespace(),
+                session);
         index = IndexCollations.applied(statement, index, widened, session);
         if (!isOnline || changes.temporary().has(table)) {
             add(changes, widened, index, session);
@@ -441,6 +447,7 @@ public final class IndexChanges {
                 // It has every clause.
             }
             case "gin", "gist" -> InvertedIndexes.refuseUnsupported(statement);
+            case "hnsw", "ivfflat" -> VectorIndexes.refuseUnsupported(statement, session);
             case "hash", "brin" -> takeOtherMethod(statement, session);
             default ->
                     throw DdlErrors.unsupported(

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.inverted.OperatorClass;
+import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.parse.ast.Option;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// Checks the options of an inverted index and of its operator classes, and gives them as `name=value`. They tune
+/// Checks the options of an inverted or vector index and of its operator classes, and gives them as `name=value`. They tune
 /// structures that only PostgreSQL has, and are kept so that a dump has them.
 final class IndexOptions {
     private static final Set<String> BOOLEANS =
@@ -30,9 +31,12 @@ final class IndexOptions {
     static List<String> ofIndex(String method, List<Option> options) {
         return checked(
                 options,
-                method.equals(OperatorClass.GIN)
-                        ? Set.of("fastupdate", "gin_pending_list_limit")
-                        : Set.of("fillfactor", "buffering"));
+                switch (method) {
+                    case OperatorClass.GIN -> Set.of("fastupdate", "gin_pending_list_limit");
+                    case VectorClasses.HNSW -> Set.of("m", "ef_construction");
+                    case VectorClasses.IVFFLAT -> Set.of("lists");
+                    default -> Set.of("fillfactor", "buffering");
+                });
     }
 
     static List<String> ofClass(OperatorClass operatorClass, List<Option> options) {
@@ -60,6 +64,9 @@ final class IndexOptions {
                 case "fastupdate" -> requireOneOf(BOOLEANS, "boolean", name, value);
                 case "buffering" -> requireOneOf(Set.of("on", "off", "auto"), "enum", name, value);
                 case "fillfactor" -> requireBetween(10, 100, name, value);
+                case "m" -> requireBetween(2, 100, name, value);
+                case "ef_construction" -> requireBetween(4, 1_000, name, value);
+                case "lists" -> requireBetween(1, 32_768, name, value);
                 case "siglen" -> requireBetween(1, SIGNATURE_BYTES_MAX, name, value);
                 default -> requireBetween(64, Integer.MAX_VALUE, name, value);
             }

@@ -70,18 +70,8 @@ public final class InvertedIndexes {
         String method = statement.method();
         List<ColumnClass> classes = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
-            IndexElement element = statement.elements().get(i);
-            SqlType type = columns.get(i).type();
-            QualifiedName written = element.operatorClass();
-            OperatorClass chosen =
-                    written == null
-                            ? defaultClass(method, type, session.changes().known())
-                            : named(method, written, session);
-            requireAccepts(chosen, type);
             classes.add(
-                    new ColumnClass(
-                            chosen.name(),
-                            IndexOptions.ofClass(chosen, element.operatorClassOptions())));
+                    classOf(method, statement.elements().get(i), columns.get(i).type(), session));
         }
         List<String> options = IndexOptions.ofIndex(method, statement.storage());
         if (method.equals(OperatorClass.GIST)) {
@@ -89,6 +79,19 @@ public final class InvertedIndexes {
                     "01000", "access method \"gist\" builds an inverted index, as \"gin\" does");
         }
         return new IndexAttribute.Inverted(method, classes, options);
+    }
+
+    /// The class that an element names, or else the default of its type.
+    static ColumnClass classOf(
+            String method, IndexElement element, SqlType type, DdlSession session) {
+        QualifiedName written = element.operatorClass();
+        OperatorClass chosen =
+                written == null
+                        ? defaultClass(method, type, session.changes().known())
+                        : named(method, written, session);
+        requireAccepts(chosen, type);
+        return new ColumnClass(
+                chosen.name(), IndexOptions.ofClass(chosen, element.operatorClassOptions()));
     }
 
     /// An index after its columns have changed their types. A default class follows the type; any other must accept it.
@@ -153,7 +156,7 @@ public final class InvertedIndexes {
                         .formatted(String.join(".", name.parts()), method));
     }
 
-    private static void requireAccepts(OperatorClass chosen, SqlType type) {
+    static void requireAccepts(OperatorClass chosen, SqlType type) {
         if (!Casts.isBinaryCoercible(type, chosen.inputType())) {
             throw new QuorateException(
                     ErrorCode.DATATYPE_MISMATCH,

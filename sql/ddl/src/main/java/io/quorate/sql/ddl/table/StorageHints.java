@@ -4,6 +4,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.AccessMethod.Capability;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -155,10 +157,23 @@ public final class StorageHints {
             session.notice("01000", "every sequence is logged");
             return true;
         }
-        if (schema.findTableOfIndex(namespace, name.last(), session.searchPath()) == null) {
+        TableDescriptor table =
+                schema.findTableOfIndex(namespace, name.last(), session.searchPath());
+        if (table == null) {
             return false;
         }
+        IndexDescriptor vector =
+                table.secondary().stream()
+                        .filter(each ->
+                                each.name().equals(name.last())
+                                        && each.offers(Capability.NEAREST_SEARCH))
+                        .findFirst()
+                        .orElse(null);
         switch (action) {
+            case AlterAction.SetStorage set when vector != null ->
+                    VectorIndexes.alterOptions(table, vector, set.options(), false, session);
+            case AlterAction.ResetStorage reset when vector != null ->
+                    VectorIndexes.alterOptions(table, vector, reset.options(), true, session);
             case AlterAction.SetStorage set -> accept(set.options(), null, session);
             case AlterAction.ResetStorage reset -> accept(reset.options(), null, session);
             case AlterAction.SetTablespace set -> accept(List.of(), set.tablespace(), session);

@@ -263,6 +263,7 @@ final class TypeChanges {
         }
         Schema schema = session.changes().known();
         ExclusionChanges.requireTypes(typed, schema);
+        VectorIndexes.requireTypes(typed);
         return typed.withSecondary(
                 typed.secondary().stream()
                         .map(index ->

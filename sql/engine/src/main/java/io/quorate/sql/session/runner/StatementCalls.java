@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
+import io.quorate.sql.exec.nearest.SearchEffort;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
 import io.quorate.sql.function.LargeObjectCalls;
@@ -218,7 +219,9 @@ record StatementCalls(
 
     @Override
     public @Nullable String setting(String name) {
-        if (!Settings.isCustom(name) && !name.equals(Configuration.DEFAULT_SETTING)) {
+        if (!Settings.isCustom(name)
+                && !name.equals(Configuration.DEFAULT_SETTING)
+                && !SearchEffort.dependsOn(name)) {
             requireGateway();
         }
         return session().settings().get(name);

@@ -26,6 +26,8 @@ public final class DerivedSettings {
                     PlannerRule.CONSTRAINT_EXCLUSION,
                     "enable_bitmapscan",
                     PlannerRule.TERM_SEARCH,
+                    "enable_indexscan",
+                    PlannerRule.VECTOR_SEARCH,
                     "enable_incremental_sort",
                     PlannerRule.INCREMENTAL_SORT,
                     "enable_mergejoin",

@@ -83,6 +83,7 @@ final class SettingCatalog {
         applied("distributed_queries", "auto", oneOf("auto", "on", "off"));
         applied("enable_bitmapscan", "on", bool());
         applied("enable_incremental_sort", "on", bool());
+        applied("enable_indexscan", "on", bool());
         applied("enable_mergejoin", "on", bool());
         applied("enable_seqscan", "on", bool());
         applied("enable_tidscan", "on", bool());

@@ -331,7 +331,7 @@ public final class StatementDispatcher implements ClientStatements {
             case UtilityStatement.Fetch fetch -> cursors.fetch(fetch);
             case UtilityStatement.CloseCursor close -> done(cursors.close(close));
             case UtilityStatement.Vacuum vacuum ->
-                    done(new VacuumStatements(session, runner, services.statistics()).run(vacuum));
+                    done(new VacuumStatements(session, runner, services).run(vacuum));
             case UtilityStatement.CheckTables check ->
                     done(integrity(schemaChange(context)).check(check, context));
             case UtilityStatement.CheckReplicas check ->

@@ -8,20 +8,24 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
+import io.quorate.sql.ddl.vector.VectorMaintenance;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.runner.StatementRunner;
+import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.txn.internal.InternalTransaction;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// VACUUM, which has nothing to do, and ANALYZE.
+/// VACUUM, which only brings vector indexes up to date, and ANALYZE.
 final class VacuumStatements {
     private final SessionScope session;
     private final ActiveTransaction active;
@@ -29,11 +33,13 @@ final class VacuumStatements {
     private final SchemaPublisher publisher;
     private final StatementRunner runner;
     private final StatisticsKeeper statistics;
+    private final SchemaManager schemas;
 
-    VacuumStatements(SessionScope session, StatementRunner runner, StatisticsKeeper statistics) {
+    VacuumStatements(SessionScope session, StatementRunner runner, Services services) {
         this.session = session;
         this.runner = runner;
-        this.statistics = statistics;
+        statistics = services.statistics();
+        schemas = services.schemas();
         active = session.transactions().active();
         starter = session.transactions().starter();
         publisher = session.transactions().publisher();
@@ -57,6 +63,7 @@ final class VacuumStatements {
                             "old row versions are deleted without VACUUM",
                             null,
                             null));
+            maintainVectorIndexes(vacuum.targets(), schema);
         }
         if (analyzes) {
             // Changes that are counted later would make another ANALYZE due.
@@ -64,6 +71,21 @@ final class VacuumStatements {
             analyze(vacuum.targets());
         }
         return vacuum.vacuum() ? "VACUUM" : "ANALYZE";
+    }
+
+    /// Needs no privilege, since the same work would soon run in the background.
+    private void maintainVectorIndexes(List<UtilityStatement.VacuumTarget> targets, Schema schema) {
+        List<TableDescriptor> tables =
+                new ArrayList<>(targets.isEmpty() ? schema.tables() : List.of());
+        for (UtilityStatement.VacuumTarget target : targets) {
+            if (session.requireRelation(target.table(), schema) instanceof TableDescriptor table) {
+                tables.addAll(Hierarchy.withPartitions(table, schema));
+            }
+        }
+        for (TableDescriptor table : tables) {
+            VectorMaintenance.indexesOf(table)
+                    .forEach(index -> new VectorMaintenance(schemas, table, index).catchUp());
+        }
     }
 
     /// Makes the statistics of tables anew; of all, where none is named.

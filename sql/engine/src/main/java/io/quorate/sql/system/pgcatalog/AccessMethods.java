@@ -7,8 +7,8 @@ import io.quorate.sql.catalog.builtin.InstalledClasses;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.inverted.OperatorClass;
+import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.parse.print.Identifiers;
-import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.SqlArray;
@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// How the catalogs show the access method of an index, its options, and the operator classes of inverted indexes.
+/// How the catalogs show the access method of an index, its options, and the operator classes of inverted and vector indexes.
 final class AccessMethods {
     static final long GIST = 783;
     static final long GIN = 2_742;
+    static final long HNSW = 14_600;
+    static final long IVFFLAT = 14_601;
     private static final int NETWORK_FAMILY = 3_550;
 
     /// The families of the built-in classes, by class. That of an extension has the oid of its class.
@@ -62,13 +64,17 @@ final class AccessMethods {
         }
         return indexed.isArray()
                 ? indexed.element()
-                : KEY_TYPES.get(IndexTerms.classesOf(index).get(column).name());
+                : KEY_TYPES.get(InstalledClasses.of(index).get(column).name());
+    }
+
+    static boolean isVector(long method) {
+        return method == HNSW || method == IVFFLAT;
     }
 
     static String nameOf(IndexDescriptor index) {
-        IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
-        if (inverted != null) {
-            return inverted.method();
+        IndexAttribute.Using using = index.attribute(IndexAttribute.Using.class);
+        if (using != null) {
+            return using.method();
         }
         return ExclusionCatalog.isGist(index) ? OperatorClass.GIST : "btree";
     }
@@ -81,6 +87,8 @@ final class AccessMethods {
         return switch (method) {
             case OperatorClass.GIN -> GIN;
             case OperatorClass.GIST -> GIST;
+            case VectorClasses.HNSW -> HNSW;
+            case VectorClasses.IVFFLAT -> IVFFLAT;
             default -> Oids.BTREE;
         };
     }
@@ -96,8 +104,8 @@ final class AccessMethods {
         if (index.hashBuckets() > 0) {
             return List.of("hash_buckets=" + index.hashBuckets());
         }
-        IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
-        return inverted == null ? List.of() : inverted.options();
+        IndexAttribute.Using using = index.attribute(IndexAttribute.Using.class);
+        return using == null ? List.of() : using.options();
     }
 
     /// The WITH clause of CREATE INDEX, if it needs one.
@@ -108,13 +116,13 @@ final class AccessMethods {
 
     /// What follows a column of that type in CREATE INDEX, unless it is the default.
     static String classClause(IndexDescriptor index, int column, SqlType type, CatalogNames names) {
-        IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
-        if (inverted == null) {
+        IndexAttribute.Using using = index.attribute(IndexAttribute.Using.class);
+        if (using == null) {
             return btreeClassClause(index.btreeClass(column).name(), names);
         }
         Schema schema = names.schema();
-        OperatorClass chosen = IndexTerms.classesOf(index).get(column);
-        List<String> options = inverted.classes().get(column).options();
+        OperatorClass chosen = InstalledClasses.of(index).get(column);
+        List<String> options = using.classes().get(column).options();
         if (options.isEmpty()
                 && chosen.equals(InstalledClasses.defaultFor(chosen.method(), type, schema))) {
             return "";

@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.builtin.InstalledClasses;
 import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
@@ -17,7 +18,7 @@ import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.function.resolve.Operators;
 import io.quorate.sql.inverted.OperatorClass;
-import io.quorate.sql.row.IndexTerms;
+import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Resources;
 import io.quorate.sql.system.view.RowSet;
@@ -65,7 +66,7 @@ public final class IndexFamily {
                 "pg_index",
                 (schema, rows) -> rows.addTables(schema, this::indexes));
         contents.ofSchema(Schema.PG_CATALOG, "pg_constraint", this::constraints);
-        contents.ofSchema(Schema.PG_CATALOG, "pg_am", (schema, rows) -> accessMethods(rows));
+        contents.ofSchema(Schema.PG_CATALOG, "pg_am", IndexFamily::accessMethods);
         contents.ofSchema(Schema.PG_CATALOG, "pg_opclass", IndexFamily::classes);
         contents.ofSchema(Schema.PG_CATALOG, "pg_opfamily", IndexFamily::families);
     }
@@ -164,7 +165,7 @@ public final class IndexFamily {
         if (ExclusionCatalog.isGist(index)) {
             return vector(SqlType.OID, columns, ExclusionCatalog::gistClass);
         }
-        List<OperatorClass> recorded = IndexTerms.classesOf(index);
+        List<OperatorClass> recorded = InstalledClasses.of(index);
         @Nullable Object[] oids = new Object[columns.size()];
         for (int i = 0; i < oids.length; i++) {
             oids[i] =
@@ -351,11 +352,15 @@ public final class IndexFamily {
                 .toList();
     }
 
-    private static void accessMethods(RowSet rows) {
+    private static void accessMethods(Schema schema, RowSet rows) {
         accessMethod(rows, Oids.HEAP, "heap", 3, "t");
         accessMethod(rows, Oids.BTREE, "btree", 330, "i");
         accessMethod(rows, AccessMethods.GIST, "gist", 332, "i");
         accessMethod(rows, AccessMethods.GIN, "gin", 333, "i");
+        if (schema.database().extension(AvailableExtension.VECTOR.sqlName()) != null) {
+            accessMethod(rows, AccessMethods.HNSW, VectorClasses.HNSW, 0, "i");
+            accessMethod(rows, AccessMethods.IVFFLAT, VectorClasses.IVFFLAT, 0, "i");
+        }
     }
 
     private static void accessMethod(

@@ -12,13 +12,17 @@ public final class IndexProperties {
     private IndexProperties() {}
 
     public static @Nullable Boolean ofMethod(long method, String property) {
-        if (method != Oids.BTREE && method != AccessMethods.GIST && method != AccessMethods.GIN) {
+        if (method != Oids.BTREE
+                && method != AccessMethods.GIST
+                && method != AccessMethods.GIN
+                && !AccessMethods.isVector(method)) {
             return null;
         }
         return switch (property.toLowerCase(Locale.ROOT)) {
             case "can_order", "can_unique" -> method == Oids.BTREE;
-            case "can_multi_col" -> true;
-            case "can_exclude", "can_include" -> method != AccessMethods.GIN;
+            case "can_multi_col" -> !AccessMethods.isVector(method);
+            case "can_exclude" -> method != AccessMethods.GIN;
+            case "can_include" -> method == Oids.BTREE || method == AccessMethods.GIST;
             default -> null;
         };
     }
@@ -30,8 +34,9 @@ public final class IndexProperties {
         }
         long method = AccessMethods.oidOf(found.part());
         return switch (property.toLowerCase(Locale.ROOT)) {
-            case "clusterable", "index_scan" -> method != AccessMethods.GIN;
-            case "bitmap_scan" -> true;
+            case "clusterable" -> method == Oids.BTREE || method == AccessMethods.GIST;
+            case "index_scan" -> method != AccessMethods.GIN;
+            case "bitmap_scan" -> !AccessMethods.isVector(method);
             case "backward_scan" -> method == Oids.BTREE;
             default -> null;
         };

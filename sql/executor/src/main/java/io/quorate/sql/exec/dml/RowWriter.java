@@ -10,6 +10,7 @@ import io.quorate.region.api.RowLock;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.statistics.UsageCounter;
@@ -24,6 +25,8 @@ import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
+import io.quorate.sql.row.VectorEntries;
+import io.quorate.sql.row.VectorKeys;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.Types;
 import io.quorate.txn.api.DuplicateError;
@@ -462,6 +465,7 @@ final class RowWriter implements TableWriter {
                     writeEntry(index, newEntry, newKey, newRow);
                 } else if (!oldEntry.value().equals(newEntry.value())) {
                     statement.writeWithRow(newEntry.key(), newEntry.value(), newKey);
+                    enqueue(index, newEntry.value(), newKey);
                 }
             }
         }
@@ -545,6 +549,7 @@ final class RowWriter implements TableWriter {
         Cancellation.step();
         boolean isDeferrable = index.isDistinct() && !index.unique();
         statement.writeWithRow(entry.key(), null, rowKey);
+        enqueue(index, VectorEntries.DELETED, rowKey);
         if ((entry.mustBeUnique() || index.isExclusion() || isDeferrable)
                 && !statement.isOptimistic()) {
             // An insert of a conflicting value must wait to learn whether the entry goes.
@@ -559,9 +564,24 @@ final class RowWriter implements TableWriter {
             statement.insert(entry.key(), entry.value(), duplicate(index, row));
         } else {
             statement.writeWithRow(entry.key(), entry.value(), rowKey);
+            enqueue(index, entry.value(), rowKey);
             if (index.isDistinct() || index.isExclusion()) {
                 pending.entered(changed, index, row);
             }
+        }
+    }
+
+    /// Records a changed entry in the queue of a vector index. The key has this transaction's start, so it conflicts with nothing.
+    /// The index of a temporary table is never partitioned, and needs no queue.
+    private void enqueue(IndexDescriptor index, ByteSlice value, ByteSlice rowKey) {
+        if (index.offers(Capability.NEAREST_SEARCH) && !Schema.isTemporary(table.schema())) {
+            ByteSlice key =
+                    new VectorKeys(table, index)
+                            .key(
+                                    VectorKeys.Section.QUEUE,
+                                    statement.transaction().start().value(),
+                                    rows.referenceOf(rowKey));
+            statement.writeWithRow(key, value, rowKey);
         }
     }
 

@@ -117,6 +117,7 @@ final class BatchingRules {
                     scan.rows());
         }
         if (node instanceof PlanNode.IndexScan scan
+                && scan.access().nearest() == null
                 && scan.filter() != null
                 && isCorrelated(List.of(scan.filter()))) {
             return new PlanNode.Filter(

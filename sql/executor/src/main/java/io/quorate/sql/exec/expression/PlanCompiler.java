@@ -235,6 +235,9 @@ public final class PlanCompiler {
 
     private PlanCompiler access(IndexAccess access, @Nullable Scalar filter) {
         scalars(access.operands().toList());
+        if (access.nearest() != null) {
+            scalar(access.nearest().indexed());
+        }
         IndexAccess.Recheck recheck = access.recheck();
         if (recheck != null) {
             scalar(recheck.condition());

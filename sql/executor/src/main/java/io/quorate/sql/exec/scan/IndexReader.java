@@ -91,6 +91,7 @@ public final class IndexReader {
                                 statement, access.index(), ranges, access.reverse(), expectedRows);
             }
             case UNION, TERMS -> startSearch(row, expectedRows);
+            case NEAREST -> throw Check.unreachable("a vector index has its own operator");
         }
     }
 

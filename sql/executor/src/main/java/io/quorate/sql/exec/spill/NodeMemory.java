@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.spill;
 
 import io.quorate.common.memory.HeapBudget;
+import io.quorate.sql.exec.nearest.VectorCache;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// The memory that all queries of a node may hold together: one part for rows that can go to disk, one
@@ -12,9 +13,11 @@ public final class NodeMemory {
     private final AtomicLong fixedBytes = new AtomicLong();
 
     private final HeapBudget heap;
+    private final VectorCache vectorCache;
 
     public NodeMemory(long spillableBytesMax, long fixedBytesMax, HeapBudget heap) {
         this.heap = heap;
+        vectorCache = new VectorCache(heap);
         this.spillableBytesMax = spillableBytesMax;
         this.fixedBytesMax = fixedBytesMax;
     }
@@ -39,6 +42,11 @@ public final class NodeMemory {
     /// The limit of the node's cached rows of system views, beside the two parts.
     public long systemViewBytesMax() {
         return spillableBytesMax / 2;
+    }
+
+    /// What searches of vector indexes share, beside the two parts.
+    public VectorCache vectorCache() {
+        return vectorCache;
     }
 
     public long heldBytes() {

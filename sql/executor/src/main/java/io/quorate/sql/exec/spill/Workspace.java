@@ -2,6 +2,7 @@ package io.quorate.sql.exec.spill;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.exec.nearest.VectorCache;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -162,6 +163,10 @@ public final class Workspace implements AutoCloseable {
     /// What it was made with.
     public long quotaBytes() {
         return quotaBytes;
+    }
+
+    public VectorCache vectorCache() {
+        return node.vectorCache();
     }
 
     public FileQuota fileQuota() {

@@ -102,6 +102,7 @@ final class Explainer {
                 List<String> names = names(scan);
                 line("Index Cond", conditions(scan.access(), names, subplans));
                 buckets(scan.access());
+                distance(scan.access().nearest(), names);
                 filter(scan.filter(), names, subplans);
                 guard(scan.access().guard(), List.of());
             }
@@ -280,6 +281,18 @@ final class Explainer {
     private void list(String title, List<String> texts) {
         if (!texts.isEmpty()) {
             lines.add(new PlanStep.Detail(title, List.copyOf(texts), true));
+        }
+    }
+
+    private void distance(IndexAccess.@Nullable Nearest nearest, List<String> names) {
+        if (nearest != null) {
+            line(
+                    "Order By",
+                    ExprText.of(
+                            nearest.distance(),
+                            names,
+                            subquery -> subqueryNames.getOrDefault(subquery, "SubPlan"),
+                            constants));
         }
     }
 

@@ -133,6 +133,7 @@ final class PlanTitles {
             case RANGES -> "Index Scan";
             case UNION -> "Index Union";
             case TERMS -> "Inverted Index Scan";
+            case NEAREST -> "Vector Index Scan";
         };
     }
 

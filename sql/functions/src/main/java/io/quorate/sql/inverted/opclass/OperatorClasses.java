@@ -73,6 +73,7 @@ public final class OperatorClasses {
 
         // Ranges, btree_gist, networks and ltree.
         GistClass.ALL.forEach(each -> all.add(each.inverted()));
+        all.addAll(VectorClasses.classes());
         all.add(InetOps.CLASS);
         all.addAll(LtreeOps.CLASSES);
         return List.copyOf(all);

@@ -33,6 +33,9 @@ public final class CostModel {
 
     private static final double POSTING_BYTES = 24;
 
+    /// Ranking the centroids and postings of a vector index.
+    private static final double VECTOR_SEARCH_CPU = 100;
+
     /// Searching a document, array or text of one row, and doing so in an index expression such as `to_tsvector`.
     private static final double SEARCH_CPU = 2;
 
@@ -118,6 +121,12 @@ public final class CostModel {
                 0,
                 2,
                 entries * POSTING_BYTES + rows * rowBytes(table.columns().size()));
+    }
+
+    /// Searches a vector index, and reads the rows of its candidates.
+    public static Cost vectorSearch(double candidates, int columns) {
+        return new Cost(
+                candidates * FETCH_ROWS, VECTOR_SEARCH_CPU, 3, candidates * rowBytes(columns));
     }
 
     /// Evaluates those of the conjuncts that an inverted index could have answered. Other filters cost little beside

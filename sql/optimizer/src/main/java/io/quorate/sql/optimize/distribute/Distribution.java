@@ -95,7 +95,11 @@ public final class Distribution {
             case PlanNode.Gather gather -> isPortable(gather) ? gather : null;
             case PlanNode.TableScan scan when scan.filter() == null -> wholeTable(scan);
             // The asked node reads it and gives the rows to the others.
-            case PlanNode.IndexScan scan when !scan.withKey() && isPortable(scan.table()) -> scan;
+            case PlanNode.IndexScan scan
+                    when !scan.withKey()
+                            && scan.access().nearest() == null
+                            && isPortable(scan.table()) ->
+                    scan;
             case PlanNode.Filter filter -> {
                 PlanNode input = part(filter.input());
                 yield input == null || !isPortable(filter.condition())

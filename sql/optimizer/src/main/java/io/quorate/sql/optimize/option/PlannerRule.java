@@ -1,6 +1,6 @@
 package io.quorate.sql.optimize.option;
 
-/// The optimizations. No answer depends on any of them, which tests check by switching each off.
+/// The optimizations. No answer depends on any of them but [#VECTOR_SEARCH], which tests check by switching each off.
 public enum PlannerRule {
     /// Two filters over each other are one.
     MERGE_FILTERS,
@@ -77,5 +77,7 @@ public enum PlannerRule {
     /// Tables are read by inverted indexes.
     TERM_SEARCH,
     /// A table is scanned where that is cheaper than an index.
-    TABLE_SCAN
+    TABLE_SCAN,
+    /// ORDER BY a distance with a LIMIT uses a vector index, whose answer is approximate.
+    VECTOR_SEARCH
 }

@@ -11,6 +11,9 @@ import io.quorate.sql.optimize.physical.aggregate.MinMaxAggregate;
 import io.quorate.sql.optimize.physical.aggregate.PushedAggregate;
 import io.quorate.sql.optimize.physical.aggregate.PushedUnionAggregate;
 import io.quorate.sql.optimize.physical.aggregate.StreamAggregate;
+import io.quorate.sql.optimize.physical.nearest.ApproximateAppend;
+import io.quorate.sql.optimize.physical.nearest.ApproximateLimit;
+import io.quorate.sql.optimize.physical.nearest.VectorScan;
 import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
 import io.quorate.sql.optimize.physical.scan.IndexScan;
 import io.quorate.sql.optimize.physical.scan.SeqScan;
@@ -37,6 +40,7 @@ public final class Implementations {
     private final RegionPushdown pushdown;
     private final boolean mayNeedOrder;
     private final boolean mayMerge;
+    private final boolean mayApproximate;
     private final Lookups lookups;
 
     /// @param query the whole logical plan
@@ -45,6 +49,15 @@ public final class Implementations {
         this.pushdown = pushdown;
         this.mayNeedOrder = mayNeedOrder(query);
         this.mayMerge = mayNeedOrder && rules.contains(PlannerRule.MERGE_JOIN);
+        this.mayApproximate =
+                mayNeedOrder
+                        && usesIndexOrder()
+                        && uses(PlannerRule.VECTOR_SEARCH)
+                        && Nodes.any(
+                                query,
+                                each ->
+                                        each instanceof LogicalScan scan
+                                                && !scan.read().vectorPaths().isEmpty());
         this.lookups = new Lookups(rules, this::scans);
     }
 
@@ -76,7 +89,13 @@ public final class Implementations {
     /// @param node no [JoinBlock]
     public List<PhysicalOperator> of(RelNode node) {
         if (node instanceof LogicalScan scan) {
-            return scans(scan);
+            List<PhysicalOperator> operators = new ArrayList<>(scans(scan));
+            if (mayApproximate) {
+                scan.read()
+                        .vectorPaths()
+                        .forEach(path -> operators.add(new VectorScan(scan, path)));
+            }
+            return operators;
         }
         if (node instanceof LogicalKeys keys) {
             return List.of(new SubtreeLookup.KeyScan(keys));
@@ -97,9 +116,18 @@ public final class Implementations {
                     when union.kind() == Rel.SetKind.UNION
                             && union.all()
                             && uses(PlannerRule.MERGE_APPEND) ->
-                    List.of(new DirectOperator(node, union), new MergeAppend(node));
+                    appends(node, union);
             case Rel other -> List.of(new DirectOperator(node, other));
         };
+    }
+
+    private List<PhysicalOperator> appends(RelNode node, Rel.SetOperation union) {
+        List<PhysicalOperator> operators =
+                new ArrayList<>(List.of(new DirectOperator(node, union), new MergeAppend(node)));
+        if (mayApproximate) {
+            operators.add(new ApproximateAppend(node, MergeAppend.branches(node)));
+        }
+        return operators;
     }
 
     private List<PhysicalOperator> filters(FilterRows filter) {
@@ -162,6 +190,9 @@ public final class Implementations {
             operators.add(new SortRows(sort, spec, topN));
             if (usesIndexOrder() && uses(PlannerRule.INCREMENTAL_SORT)) {
                 operators.addAll(IncrementalSort.all(sort, spec));
+            }
+            if (mayApproximate && ApproximateLimit.fits(spec)) {
+                operators.add(new ApproximateLimit(sort, spec));
             }
             SeqScan scan = topN ? pushedScan(sort.getInput()) : null;
             if (scan != null) {

@@ -85,7 +85,7 @@ record JoinSides(
                 }
             }
         }
-        return new Requirement(order, outerFraction(required))
+        return new Requirement(order, outerFraction(required), required.isApproximate())
                 .mapKeys(key -> Exprs.shift(key, -first));
     }
 

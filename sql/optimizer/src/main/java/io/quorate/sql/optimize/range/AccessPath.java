@@ -185,6 +185,7 @@ public final class AccessPath {
                 reverse,
                 conditions,
                 implied,
+                null,
                 null);
     }
 

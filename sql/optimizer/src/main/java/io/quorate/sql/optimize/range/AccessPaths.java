@@ -91,6 +91,33 @@ public final class AccessPaths {
         return paths;
     }
 
+    /// The vector indexes whose predicates the conjuncts imply.
+    static List<VectorPath> vectorPaths(
+            TableDescriptor table, List<Assignment> hidden, List<Expr> conjuncts) {
+        List<VectorPath> paths = new ArrayList<>(0);
+        for (IndexDescriptor index : table.secondary()) {
+            if (!index.isValid() || !index.offers(Capability.NEAREST_SEARCH)) {
+                continue;
+            }
+            AccessPaths finder = new AccessPaths(table, hidden, 0, Exprs::isRowless);
+            List<KeyColumn> columns = finder.columnsOf(index);
+            Expr predicate = finder.predicateOf(index);
+            if (!columns.isEmpty()
+                    && predicate != null
+                    && (!index.isPartial() || Implication.holds(conjuncts, predicate))) {
+                List<Expr> implied = Exprs.conjuncts(predicate);
+                paths.add(
+                        new VectorPath(
+                                index,
+                                columns.getFirst().value(),
+                                conjuncts.stream()
+                                        .filter(each -> !Implication.holds(implied, each))
+                                        .toList()));
+            }
+        }
+        return paths;
+    }
+
     /// The path that reads one row by a unique key, the primary key if possible; null if there is none.
     static @Nullable AccessPath byKey(
             TableDescriptor table, List<Assignment> hidden, List<Expr> conjuncts) {

@@ -155,6 +155,11 @@ public final class TableRead {
         return paths;
     }
 
+    public List<VectorPath> vectorPaths() {
+        TableDescriptor table = table();
+        return table == null ? List.of() : AccessPaths.vectorPaths(table, scan.hidden(), conjuncts);
+    }
+
     /// The path that reads one row by a unique key; null if there is none.
     public @Nullable AccessPath pathByKey() {
         TableDescriptor table = table();

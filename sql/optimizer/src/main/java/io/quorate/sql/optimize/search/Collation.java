@@ -8,8 +8,8 @@ import org.apache.calcite.plan.RelTraitDef;
 
 /// The trait of rows in an order. Unlike Calcite's own collation its keys are expressions, so that an order
 /// can be required through a projection and supplied by an expression index.
-record Collation(List<Order> keys) implements RelTrait {
-    static final Collation ANY = new Collation(List.of());
+record Collation(List<Order> keys, boolean isApproximate) implements RelTrait {
+    static final Collation ANY = new Collation(List.of(), false);
     static final RelTraitDef<Collation> DEFINITION =
             new RequiredTraitDef<>(Collation.class, "collation", ANY);
 

@@ -81,7 +81,7 @@ final class PhysicalRel extends QuorateRel implements PhysicalNode {
         RelTraitSet traits = cluster.traitSet().replace(CONVENTION);
         return required.equals(Requirement.NONE)
                 ? traits
-                : traits.replace(new Collation(required.order()))
+                : traits.replace(new Collation(required.order(), required.isApproximate()))
                         .replace(new RowGoal(required.fraction()));
     }
 
@@ -102,7 +102,8 @@ final class PhysicalRel extends QuorateRel implements PhysicalNode {
         }
         Collation collation = Check.present(traits.getTrait(Collation.DEFINITION), "a collation");
         RowGoal goal = Check.present(traits.getTrait(RowGoal.DEFINITION), "a row goal");
-        Requirement requirement = new Requirement(collation.keys(), goal.fraction());
+        Requirement requirement =
+                new Requirement(collation.keys(), goal.fraction(), collation.isApproximate());
         return traits.getConvention() == CONVENTION ? of(this, operator, requirement) : null;
     }
 

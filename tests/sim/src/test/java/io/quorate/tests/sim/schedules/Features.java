@@ -54,7 +54,8 @@ final class Features {
                     new Feature(0.25, SharedStateFeatures::sharedLargeObject),
                     new Feature(0.3, SharedStateFeatures::transactionIds),
                     new Feature(0.2, SharedStateFeatures::openWriters),
-                    new Feature(0.2, Features::tree));
+                    new Feature(0.2, Features::tree),
+                    new Feature(0.2, RoutineFeatures::vectorSearch));
 
     private Features() {}
 

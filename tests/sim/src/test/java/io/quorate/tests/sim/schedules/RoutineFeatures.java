@@ -4,6 +4,25 @@ package io.quorate.tests.sim.schedules;
 final class RoutineFeatures {
     private RoutineFeatures() {}
 
+    /// A function that finds the least `n`. Only Quorate has the extension, and does that through a vector index.
+    static void vectorSearch(Grammar g) {
+        String table = g.anyTable();
+        String function =
+                "CREATE OR REPLACE FUNCTION least_n() RETURNS bigint STABLE LANGUAGE sql SET enable_seqscan = off AS 'SELECT n FROM "
+                        + table
+                        + " WHERE n >= 0 ORDER BY %s LIMIT 1'";
+        g.define(function.formatted("n"));
+        g.schema
+                .placement()
+                .add(
+                        "CREATE EXTENSION IF NOT EXISTS vector; CREATE INDEX ON "
+                                + table
+                                + " USING hnsw ((ARRAY[coalesce(n, 0)::real]::vector(1)) vector_l2_ops); "
+                                + function.formatted(
+                                        "ARRAY[coalesce(n, 0)::real]::vector(1) <-> ''[0]''"));
+        g.rule("query", "SELECT least_n()");
+    }
+
     /// Routines that lock the first row of a query and then change it, as the workers of a job queue do.
     static void claims(Grammar g) {
         g.rule("claimable", "n % 100 = 0", "n % 100 = 0", "{filter}", "id > 0");

@@ -18,9 +18,18 @@ import org.jspecify.annotations.Nullable;
 /// @param order over the input's row; empty if any will do
 /// @param fraction how much of the input is expected to be read, above 0 and at most 1. A LIMIT makes it
 ///     small, which favours plans that return their first rows early
-public record Requirement(List<Order> order, double fraction) {
+/// @param isApproximate whether rows may come somewhat out of order. The order is then one ascending distance
+public record Requirement(List<Order> order, double fraction, boolean isApproximate) {
     /// All rows, in any order.
     public static final Requirement NONE = new Requirement(List.of(), 1);
+
+    public Requirement {
+        isApproximate = isApproximate && !order.isEmpty();
+    }
+
+    public Requirement(List<Order> order, double fraction) {
+        this(order, fraction, false);
+    }
 
     public boolean isOrdered() {
         return !order.isEmpty();
@@ -52,7 +61,8 @@ public record Requirement(List<Order> order, double fraction) {
                                 !(each.key() instanceof Expr.Leaf)
                                         || each.key() instanceof Expr.ColumnRef)
                         .toList(),
-                fraction);
+                fraction,
+                isApproximate);
     }
 
     /// Whether the order reads only columns below this slot.
@@ -97,6 +107,7 @@ public record Requirement(List<Order> order, double fraction) {
                                         each.descending(),
                                         each.nullsFirst()))
                         .toList(),
-                fraction);
+                fraction,
+                isApproximate);
     }
 }

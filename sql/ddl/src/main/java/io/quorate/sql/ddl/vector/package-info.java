@@ -1,0 +1,5 @@
+/// Runs the maintenance of vector indexes: in the background, at the end of a build, and for VACUUM.
+@NullMarked
+package io.quorate.sql.ddl.vector;
+
+import org.jspecify.annotations.NullMarked;

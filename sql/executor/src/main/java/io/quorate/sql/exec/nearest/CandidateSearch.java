@@ -1,0 +1,112 @@
+package io.quorate.sql.exec.nearest;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.row.VectorEntries;
+import io.quorate.sql.row.VectorKeys;
+// deleted, or occur twice, so the
+import io.quorate.txn.internal.StatementAccess;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the rows that are probably nearest to one vector. A candidate may have been changed or
+/// caller must read the rows.
+public final class CandidateSearch {
+    /// Multiplies the candidates where scores only resemble the operator's distances.
+    private static final int PROXY_OVERSAMPLING = 8;
+
+    /// Partitions are probed until they hold so many postings for each candidate.
+    private static final int POSTINGS_PER_CANDIDATE_MIN = 4;
+
+    private final StoredIndex stored;
+    private final VectorSpace space;
+    private final VectorCache cache;
+    private final SearchEffort effort;
+    private final float[] rotatedQuery;
+    private final List<Partition> nearestFirst;
+
+    /// The best of the queued and the unassigned entries.
+    private final Ranking unpartitioned = new Ranking(SearchEffort.CANDIDATES_MAX);
+
+    /// @param isAll whether the index has no other rows
+    public record Candidates(List<ByteSlice> references, boolean isAll) {}
+
+    /// Null if the search must be exact, or the query has no distance to the indexed vectors.
+    public static @Nullable CandidateSearch start(
+            StatementAccess statement,
+            TableDescriptor table,
+            IndexDescriptor index,
+            Object query,
+            SearchEffort effort,
+            VectorCache cache) {
+        StoredIndex stored = StoredIndex.open(statement, table, index);
+        return effort.isExact() || !stored.space().contains(query)
+                ? null
+                : new CandidateSearch(stored, stored.space().pointOf(query), effort, cache);
+    }
+
+    private CandidateSearch(
+            StoredIndex stored, float[] query, SearchEffort effort, VectorCache cache) {
+        this.stored = stored;
+        this.effort = effort;
+        this.cache = cache;
+        space = stored.space();
+        rotatedQuery = space.rotate(query.clone());
+        Consumer<KeyValue> rank =
+                entry -> {
+                    if (!entry.value().equals(VectorEntries.DELETED)) {
+                        unpartitioned.offer(
+                                space.score(query, space.pointOfEntry(entry.value())),
+                                VectorKeys.referenceOf(entry.key()));
+                    }
+                };
+        Directory directory = stored.readDirectory(cache.directory(stored.keys()), rank);
+        cache.offer(stored.keys(), directory);
+        ByteSlice unassignedFrom = directory.head().unassignedFrom();
+        if (unassignedFrom != null) {
+            stored.forEach(stored.keys().entriesFrom(unassignedFrom), rank);
+        }
+        nearestFirst = directory.sortedBy(centroid -> space.score(rotatedQuery, centroid));
+    }
+
+    /// The candidates for the nearest `depth` rows; null if they would be too many.
+    public @Nullable Candidates find(double depth) {
+        int count =
+                (int)
+                        (effort.candidates(depth)
+                                * (space.ranksAsOperator() ? 1 : PROXY_OVERSAMPLING));
+        if (count > SearchEffort.CANDIDATES_MAX) {
+            return null;
+        }
+        Ranking ranking = new Ranking(count);
+        ranking.offerAll(unpartitioned);
+        List<Partition> uncached = new ArrayList<>();
+        double probesLeft = effort.probes(depth, nearestFirst.size());
+        long postingsLeft = (long) POSTINGS_PER_CANDIDATE_MIN * count;
+        for (int i = 0; i < nearestFirst.size() && (probesLeft > 0 || postingsLeft > 0); i++) {
+            Cancellation.step();
+            Partition partition = nearestFirst.get(i);
+            PostingBlock block = cache.postings(stored.keys(), partition);
+            if (block == null) {
+                uncached.add(partition);
+            } else {
+                block.rank(space, rotatedQuery, partition.centroid(), ranking);
+            }
+            probesLeft--;
+            postingsLeft -= partition.size();
+        }
+        stored.readPostings(
+                uncached,
+                (partition, block) -> {
+                    cache.put(stored.keys(), partition, block);
+                    block.rank(space, rotatedQuery, partition.centroid(), ranking);
+                });
+        List<ByteSlice> references = ranking.references();
+        return new Candidates(references, references.size() < count);
+    }
+}

@@ -1,0 +1,81 @@
+package io.quorate.sql.exec.nearest;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.LongFunction;
+import java.util.function.ToDoubleFunction;
+
+/// All partitions of an index at one version of its head.
+///
+/// @param partitions by ascending id
+/// @param readAt a snapshot that has this version
+
+record Directory(Head head, List<Partition> partitions, Timestamp readAt) {
+    static final Directory EMPTY = new Directory(Head.ABSENT, List.of(), Timestamp.ZERO);
+
+    private static final int PARTITION_BYTES = 64;
+
+    long heapBytes() {
+        return partitions.isEmpty()
+                ? 0
+                : partitions.size()
+                        * (PARTITION_BYTES
+                                + (long) Float.BYTES * partitions.getFirst().centroid().length);
+    }
+
+    /// The partitions by the ascending scores of their centroids.
+    List<Partition> sortedBy(ToDoubleFunction<float[]> score) {
+        long[] order = new long[partitions.size()];
+        for (int i = 0; i < order.length; i++) {
+            int bits =
+                    Float.floatToIntBits((float) score.applyAsDouble(partitions.get(i).centroid()));
+            // Negative floats sort as integers once their magnitude is inverted.
+            order[i] = ((long) (bits < 0 ? bits ^ Integer.MAX_VALUE : bits) << Integer.SIZE) | i;
+        }
+        Arrays.sort(order);
+        List<Partition> sorted = new ArrayList<>(order.length);
+        for (long each : order) {
+            sorted.add(partitions.get((int) each));
+        }
+        return sorted;
+    }
+
+    /// Leaves out the centroids, which have keys of their own.
+    static ByteSlice encode(Collection<Partition> partitions) {
+        ByteWriter out = new ByteWriter();
+        out.putVarInt(partitions.size());
+        long previous = 0;
+        for (Partition each : partitions) {
+            out.putVarLong(each.id() - previous);
+            out.putVarLong(each.version() - each.id());
+            out.putVarInt(each.size());
+            out.putVarInt(each.removed());
+            previous = each.id();
+        }
+        return out.toSlice();
+    }
+
+    static List<Partition> decode(ByteSlice value, LongFunction<float[]> centroids) {
+        ByteReader in = new ByteReader(value);
+        List<Partition> partitions = new ArrayList<>();
+        long id = 0;
+        for (int left = in.getCount(); left > 0; left--) {
+            id += in.getVarLong();
+            partitions.add(
+                    new Partition(
+                            id,
+                            id + in.getVarLong(),
+                            in.getVarInt(),
+                            in.getVarInt(),
+                            centroids.apply(id)));
+        }
+        in.expectEnd();
+        return partitions;
+    }
+}

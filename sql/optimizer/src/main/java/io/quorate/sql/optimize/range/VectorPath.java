@@ -1,0 +1,37 @@
+package io.quorate.sql.optimize.range;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.row.VectorEntries;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A vector index that holds all rows of a read which have a distance.
+///
+/// @param indexed its column or expression, over the table's row
+/// @param rest the conjuncts that its predicate does not imply
+public record VectorPath(IndexDescriptor index, Expr indexed, List<Expr> rest) {
+    /// The other operand, if the expression is the index's distance from a value that no row affects; otherwise null.
+    public @Nullable Expr queryOf(Expr distance) {
+        if (!(distance instanceof Expr.Call call)
+                || call.callee().operator() == null
+                || call.callee().oid() != VectorEntries.orderingOf(index).function()) {
+            return null;
+        }
+        for (int side = 0; side < 2; side++) {
+            Expr other = call.children().get(1 - side);
+            if (isIndexed(call.children().get(side)) && Exprs.isRowless(other)) {
+                return other;
+            }
+        }
+        return null;
+    }
+
+    private boolean isIndexed(Expr operand) {
+        return operand.equals(indexed)
+                || (operand instanceof Expr.Cast cast
+                        && cast.coercion().isIdentity()
+                        && isIndexed(cast.operand()));
+    }
+}
