@@ -121,7 +121,7 @@ record Preparation(
         SchemaCopy copy = new SchemaCopy(target, findings, out);
         copy.roles(roles, () -> findings.allowMigration(consent));
         requireAllowed(findings);
-        copy.database(schema, staging);
+        copy.database(schema, staging, source);
         requireAllowed(findings);
         new RoleComparison(from, cluster).record(copied, cluster, staging, findings);
         SchemaComparison.record(

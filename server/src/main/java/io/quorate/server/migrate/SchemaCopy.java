@@ -2,8 +2,11 @@ package io.quorate.server.migrate;
 
 import io.quorate.server.migrate.Findings.Kind;
 import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.PresentedVersion;
+import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.SqlClient;
 import io.quorate.server.migrate.side.Target;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -72,8 +75,17 @@ final class SchemaCopy {
                 : Stream.of(statement);
     }
 
+    /// Creates the dumped database with the version of PostgreSQL that suits its source.
+    void database(Dump schema, String name, Source source) throws SQLException, IOException {
+        database(
+                schema,
+                name,
+                PresentedVersion.choose(
+                        source, note -> findings.add(Kind.NOTE, note, source.database())));
+    }
+
     /// Creates the dumped database under the given name, in UTF-8, without the statements of [Dump#afterRows].
-    void database(Dump schema, String name) throws SQLException {
+    void database(Dump schema, String name, int postgresVersion) throws SQLException {
         Set<String> late = Set.copyOf(schema.afterRows());
         List<String> statements =
                 schema.statements().stream()
@@ -89,6 +101,23 @@ final class SchemaCopy {
             if (!findings.attempt(client, creation, statements.getFirst())) {
                 client.execute(
                         "CREATE DATABASE " + SqlClient.identifier(name) + " TEMPLATE template0");
+            }
+            if (postgresVersion != PresentedVersion.DEFAULT) {
+                // A cluster refuses the option until all its nodes know it.
+                client.execute("BEGIN");
+                SQLException refusal =
+                        client.attempt(
+                                "ALTER DATABASE "
+                                        + SqlClient.identifier(name)
+                                        + " POSTGRES_VERSION "
+                                        + postgresVersion);
+                client.execute("COMMIT");
+                if (refusal != null) {
+                    findings.add(
+                            Kind.NOTE,
+                            "the target reports PostgreSQL 15",
+                            SqlClient.messageOf(refusal));
+                }
             }
         }
         try (SqlClient client = target.connect(name)) {

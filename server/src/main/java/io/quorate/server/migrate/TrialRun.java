@@ -81,7 +81,7 @@ final class TrialRun {
             SchemaCopy copy = new SchemaCopy(scratch, findings, out);
             // The node's files outlast a SIGKILL.
             copy.roles(roles.withoutScramKeys(), () -> true);
-            copy.database(schema, DATABASE);
+            copy.database(schema, DATABASE, source);
             try (SqlClient from = source.connect();
                     SqlClient to = scratch.connect(DATABASE)) {
                 compareDefaults(from, to);
