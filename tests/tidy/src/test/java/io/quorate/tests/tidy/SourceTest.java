@@ -64,6 +64,7 @@ class SourceTest {
                     "ColumnChanges",
                     "DefinitionUpgrade",
                     "Namespaces",
+                    "NotNullNames",
                     "ObjectRestore",
                     "PartitionKeys",
                     "ForeignKeys",
