@@ -32,6 +32,7 @@ public enum ClusterFeature {
     COMPUTED_ORDER(5, "a fragment that orders rows by a computed value"),
     LOCK_WAIT_OPTIONS(5, "a lock request that skips rows or renews its wait"),
     ROUTINE_RUNS(5, "a forwarded routine without a time limit"),
+    NEWER_QUERY_SYNTAX(5, "a definition with SQL/JSON, TABLESAMPLE, BY SOURCE, OLD or NEW"),
     ;
 
     private final int since;

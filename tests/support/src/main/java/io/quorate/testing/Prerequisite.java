@@ -19,6 +19,8 @@ public enum Prerequisite {
     PYTHON,
     DJANGO,
     RUBY,
+    PGTAP,
+    PG_ACTIVITY,
     NODE,
     S3PROXY,
     SEAWEEDFS,

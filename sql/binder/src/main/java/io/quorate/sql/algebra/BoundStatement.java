@@ -44,7 +44,7 @@ public sealed interface BoundStatement {
     ///     that comes more than once is changed once.
     /// @param assignments over the source's row
     /// @param reached as in [BoundInsert]
-    /// @param returning over the source's row with the new values in the table's columns
+    /// @param returning over the source's row with the new values in the table's columns, followed by the old values and key
     record BoundUpdate(
             List<Rel.CommonTable> with,
             TableDescriptor table,
@@ -78,7 +78,7 @@ public sealed interface BoundStatement {
     /// @param branches over the source's row; of those for a row the first whose condition holds is done
     /// @param reached as in [BoundInsert]
     /// @param returning over the source's row with the values and key that the action leaves, or deletes, followed by the
-    ///     action's name
+    ///     action's name, the old values, the old key and the new key
     record BoundMerge(
             List<Rel.CommonTable> with,
             TableDescriptor table,
@@ -91,7 +91,7 @@ public sealed interface BoundStatement {
             List<SqlType> parameterTypes)
             implements BoundStatement {}
 
-    /// @param matched whether it is for rows with a match, or for those without
+    /// @param matched whether it is for rows that have one of the table, as those of NOT MATCHED BY SOURCE do too
     /// @param condition null for always
     record MergeBranch(boolean matched, @Nullable Expr condition, MergeAction action) {}
 

@@ -279,7 +279,9 @@ public final class BoundSqlWriter {
                 source(reference, relation),
                 reference.only(),
                 reference.alias(),
-                reference.sample(),
+                reference.sample() == null
+                        ? null
+                        : (TableExpression.TableSample) visit(reference.sample()),
                 0);
     }
 

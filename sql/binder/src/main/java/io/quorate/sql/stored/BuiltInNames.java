@@ -10,6 +10,7 @@ import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.build.Trees;
+import io.quorate.sql.parse.ast.kind.SqlJson;
 import java.util.List;
 
 /// Adds `pg_catalog` to the names of [later built-ins][LaterBuiltIns]. In bound SQL a plain name always means a built-in,
@@ -37,8 +38,9 @@ public record BuiltInNames(Functions functions, Schema schema, List<String> sear
     private boolean isHidden(QualifiedName name) {
         return name.qualifier().isEmpty()
                 && AvailableExtension.neededBy(name.parts()) == null
-                && functions.named(name.last()).stream()
-                        .anyMatch(each -> LaterBuiltIns.isFunction(each.oid()))
+                && (SqlJson.named(name.parts()) != null
+                        || functions.named(name.last()).stream()
+                                .anyMatch(each -> LaterBuiltIns.isFunction(each.oid())))
                 && !schema.findRoutines(null, name.last(), searchPath).isEmpty();
     }
 

@@ -127,6 +127,7 @@ public final class Deparser {
             case FunctionCall _,
                     Expression.ColumnReference _,
                     Compound.Coalesce _,
+                    Compound.Json _,
                     Compound.NullIf _,
                     Compound.Greatest _,
                     Compound.Least _ ->
@@ -201,6 +202,15 @@ public final class Deparser {
         Expr.Constant constant = constantOf(node);
         if (constant != null) {
             return constant(constant);
+        }
+        Compound.Json json = resolution.jsonCalls.get(node);
+        if (json != null) {
+            return Trees.mapChildren(
+                    json,
+                    part ->
+                            part instanceof TypeName type && BoundSql.id(type.name()) < 0
+                                    ? BuiltInNames.shown(type, schema, searchPath)
+                                    : visit(part));
         }
         Expr value = resolution.values.get(node);
         return switch (node) {

@@ -13,10 +13,7 @@ final class Outputs {
     static List<Query.SelectItem> of(Node node) {
         return switch (node) {
             case Query.Select select -> select.items();
-            case DataStatement.Insert insert -> insert.returning();
-            case DataStatement.Update update -> update.returning();
-            case DataStatement.Delete delete -> delete.returning();
-            case DataStatement.Merge merge -> merge.returning();
+            case DataStatement change -> change.returning().items();
             default -> List.of();
         };
     }
@@ -33,7 +30,7 @@ final class Outputs {
                             insert.overriding(),
                             insert.source(),
                             insert.onConflict(),
-                            items,
+                            insert.returning().withItems(items),
                             0);
             case DataStatement.Update update ->
                     new DataStatement.Update(
@@ -42,7 +39,7 @@ final class Outputs {
                             update.assignments(),
                             update.from(),
                             update.where(),
-                            items,
+                            update.returning().withItems(items),
                             0);
             case DataStatement.Delete delete ->
                     new DataStatement.Delete(
@@ -50,7 +47,7 @@ final class Outputs {
                             delete.table(),
                             delete.using(),
                             delete.where(),
-                            items,
+                            delete.returning().withItems(items),
                             0);
             case DataStatement.Merge merge ->
                     new DataStatement.Merge(
@@ -59,7 +56,7 @@ final class Outputs {
                             merge.source(),
                             merge.on(),
                             merge.branches(),
-                            items,
+                            merge.returning().withItems(items),
                             0);
             default -> node;
         };

@@ -135,6 +135,10 @@ final class QueryDeparser {
             tablesInScope.add("excluded");
             shown.put(resolution.entryOf(insert.onConflict()), new Shown("excluded", columns));
         }
+        for (RangeEntry version : resolution.rowVersions.getOrDefault(target, List.of())) {
+            tablesInScope.add(version.name());
+            shown.put(version, new Shown(version.name(), columns));
+        }
         Node written =
                 switch (change) {
                     case DataStatement.Insert insert -> insert.alias();

@@ -20,6 +20,7 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression.Join;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -53,6 +54,8 @@ public final class Resolution {
     final Map<Node, Integer> firstColumns = new IdentityHashMap<>();
     final Map<Node, Compound.Row> expandedRows = new IdentityHashMap<>();
     final Map<Node, Expression> attributeCalls = new IdentityHashMap<>();
+    final Map<Node, Compound.Json> jsonCalls = new IdentityHashMap<>();
+    final Map<Node, List<RangeEntry>> rowVersions = new IdentityHashMap<>();
     final Map<Node, Parameter> parameters = new IdentityHashMap<>();
     final Map<Node, List<DataStatement.Target>> insertedColumns = new IdentityHashMap<>();
     final Map<Node, String> writtenColumns = new IdentityHashMap<>();
@@ -127,6 +130,16 @@ public final class Resolution {
     /// `t.f` stands for a call, which `spelled` writes as `f(t.*)`.
     public void attributeCall(Expression attribute, Expression spelled) {
         attributeCalls.put(attribute, spelled);
+    }
+
+    /// A call is of SQL/JSON. `spelled` has the same operands, and its default clauses written out.
+    public void jsonCall(Expression call, Compound.Json spelled) {
+        jsonCalls.put(call, spelled);
+    }
+
+    /// The RETURNING of the change with this target names the old or the new row.
+    public void rowVersion(QualifiedName target, RangeEntry entry) {
+        rowVersions.computeIfAbsent(target, _ -> new ArrayList<>()).add(entry);
     }
 
     /// The stars of a row were written out.

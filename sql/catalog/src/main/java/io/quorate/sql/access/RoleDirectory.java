@@ -32,6 +32,7 @@ public final class RoleDirectory {
     public static final long DATABASE_OWNER = RoleDescriptor.DATABASE_OWNER;
 
     public static final long MONITOR = 3373;
+    public static final long READ_ALL_SETTINGS = 3374;
     public static final long READ_ALL_STATS = 3375;
     static final long READ_ALL_DATA = 6181;
     static final long WRITE_ALL_DATA = 6182;
@@ -42,7 +43,6 @@ public final class RoleDirectory {
     /// They exist so that dumps restore. What they allow in PostgreSQL is absent here, open to all, or for superusers only.
     public static final List<RoleDescriptor> WITHOUT_EFFECT =
             List.of(
-                    predefined(3374, "pg_read_all_settings"),
                     predefined(3377, "pg_stat_scan_tables"),
                     predefined(4550, "pg_use_reserved_connections"),
                     predefined(4569, "pg_read_server_files"),
@@ -61,6 +61,7 @@ public final class RoleDirectory {
                                     predefined(MONITOR, "pg_monitor")
                                             .withMemberships(
                                                     List.of(new Membership(READ_ALL_STATS, false))),
+                                    predefined(READ_ALL_SETTINGS, "pg_read_all_settings"),
                                     predefined(READ_ALL_STATS, "pg_read_all_stats"),
                                     predefined(SIGNAL_BACKEND, "pg_signal_backend"),
                                     predefined(DATABASE_OWNER, "pg_database_owner"),

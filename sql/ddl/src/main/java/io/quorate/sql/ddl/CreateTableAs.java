@@ -14,11 +14,11 @@ import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.backfill.Backfill;
-import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.UtilityStatement;
@@ -51,13 +51,11 @@ final class CreateTableAs {
         if (create.source() instanceof UtilityStatement.AsOf) {
             return fromPast(create, tag);
         }
-        if (!(create.source() instanceof Query query)) {
-            throw DdlErrors.unsupported("CREATE TABLE AS EXECUTE", create.position());
-        }
+        Statement query = create.source();
         TableDescriptor table;
         if (create.materializedView()) {
             Schema schema = session.changes().known();
-            BoundView bound = session.definitions().view(query);
+            BoundView bound = session.definitions().view((Query) query);
             if (Uses.of(bound.query(), schema).stream()
                     .anyMatch(
                             target -> session.changes().temporary().hasRelation(target.object()))) {
@@ -90,7 +88,7 @@ final class CreateTableAs {
     }
 
     /// The query's functions may create and drop temporary tables, but must leave the new one as it is.
-    private long fill(TableDescriptor table, Query query) {
+    private long fill(TableDescriptor table, Statement query) {
         SchemaTransaction changes = session.changes();
         long count =
                 changes.allowingNesting(

@@ -5,7 +5,6 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.ddl.routine.RoutineSession;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
 import java.util.List;
 
@@ -19,11 +18,11 @@ public interface DdlStatementSession extends RoutineSession {
 
     Relation requireRelation(QualifiedName name);
 
-    /// The columns of a query that the client wrote; throws unless its role may run it.
-    List<OutputColumn> columnsOf(Query query);
+    /// The columns of a query that the client wrote, or of an EXECUTE; throws unless its role may run it.
+    List<OutputColumn> columnsOf(Statement query);
 
     /// Begins such a query.
-    Execution run(Query query);
+    Execution run(Statement query);
 
     /// Opens the statement's query with AS OF SYSTEM TIME.
     PastQuery pastQuery();

@@ -225,7 +225,9 @@ final class Views {
                         "column \"" + name + "\" specified more than once");
             }
             TypeKind kind = output.type().kind();
-            if (output.type().sameTypeAs(SqlType.RECORD) || kind == TypeKind.PSEUDO) {
+            if (output.type().sameTypeAs(SqlType.RECORD)
+                    || output.type().sameTypeAs(SqlType.CSTRING)
+                    || kind == TypeKind.PSEUDO) {
                 throw new QuorateException(
                         ErrorCode.INVALID_TABLE_DEFINITION,
                         "column \"" + name + "\" has pseudo-type " + output.type().format());

@@ -37,7 +37,6 @@ public record RelationSizes(RegionClient regions, Schema schema, Principal reade
                     "pg_database_size_oid",
                     "pg_tablespace_size_name",
                     "pg_tablespace_size_oid");
-    private static final long GLOBAL_TABLESPACE = 1664;
 
     /// @param function by the name of its implementation
     public static boolean answers(String function) {
@@ -116,7 +115,7 @@ public record RelationSizes(RegionClient regions, Schema schema, Principal reade
         if (nameOrOid.equals("pg_default") || nameOrOid.equals(Oids.DEFAULT_TABLESPACE)) {
             return sum(List.of(KeyRange.ALL));
         }
-        if (nameOrOid.equals("pg_global") || nameOrOid.equals(GLOBAL_TABLESPACE)) {
+        if (nameOrOid.equals("pg_global") || nameOrOid.equals(Oids.GLOBAL_TABLESPACE)) {
             return 0L;
         }
         if (nameOrOid instanceof String name) {

@@ -9,11 +9,12 @@ import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.TypeCategory;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.version.BuiltIn;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -122,8 +123,10 @@ final class LaterBuiltInsTest {
     private static List<String> declarable(List<SqlType> types) {
         return types.stream()
                 .map(type ->
-                        type.kind() == TypeKind.PSEUDO || Types.byName(type.name()) == null
-                                ? "text"
+                        Objects.requireNonNullElse(type.element(), type).category()
+                                                == TypeCategory.PSEUDO
+                                        || Types.byName(type.name()) == null
+                                ? "refcursor"
                                 : type.format())
                 .toList();
     }

@@ -2,6 +2,7 @@ package io.quorate.sql.function;
 
 import io.quorate.sql.type.SqlType;
 import java.util.List;
+import java.util.Set;
 
 /// The functions that PostgreSQL declares immutable although they read a setting or the catalog. They keep that label in
 /// `pg_proc` and may be indexed, but only the gateway evaluates them.
@@ -25,6 +26,9 @@ public final class SettingDependence {
     private static final int TS_STAT_WITH_WEIGHTS = 3690;
     private static final int TXID_CURRENT_SNAPSHOT = 2944;
     private static final int PG_CURRENT_SNAPSHOT = 5061;
+
+    /// The output functions of `bytea`, `real` and `double precision`, and the three functions on the forms of `tid`.
+    private static final Set<Integer> TYPE_FUNCTIONS = Set.of(31, 201, 215, 48, 49, 2439);
 
     private SettingDependence() {}
 
@@ -60,6 +64,7 @@ public final class SettingDependence {
                 && functionOid != HSTORE_OF_RECORD
                 && functionOid != POPULATE_RECORD
                 && functionOid != CRYPT
+                && !TYPE_FUNCTIONS.contains(functionOid)
                 && !castsToText(functionOid);
     }
 

@@ -1,7 +1,7 @@
 package io.quorate.sql.parse;
 
 import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
+import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Expression.Argument;
 import io.quorate.sql.parse.ast.Expression.FunctionCall;
@@ -12,6 +12,7 @@ import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.Window;
 import io.quorate.sql.parse.ast.kind.SqlJson;
 import io.quorate.sql.parse.cursor.Tokens;
+import io.quorate.sql.parse.json.JsonGrammar;
 import io.quorate.sql.parse.lex.KeywordClass;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
@@ -32,15 +33,14 @@ final class Calls {
 
     /// A call from its opening bracket on; or `name(modifiers) 'string'`, which is a typed literal.
     Expression call(QualifiedName name) {
-        try {
-            return ordinaryCall(name);
-        } catch (QuorateException error) {
-            throw SqlJson.explain(error, name.parts(), name.position());
-        }
-    }
-
-    private Expression ordinaryCall(QualifiedName name) {
         tokens.expect("(");
+        SqlJson json = SqlJson.named(name.parts());
+        if (json == SqlJson.JSON_ARRAY && grammar.queries.atStart()) {
+            return jsonGrammar().arrayOfQuery(grammar.queries.query(), name.position());
+        }
+        if (json != null && tokens.at("returning")) {
+            return jsonGrammar().rest(json, List.of(), List.of(), name.position());
+        }
         if (tokens.accept("*")) {
             tokens.expect(")");
             return withSuffixes(name, List.of(), false, true, List.of());
@@ -48,14 +48,44 @@ final class Calls {
         boolean distinct = tokens.accept("distinct");
         boolean all = !distinct && tokens.accept("all");
         List<Argument> arguments = tokens.at(")") && !distinct && !all ? List.of() : arguments();
+        if (json == SqlJson.JSON_ARRAY
+                && arguments.size() == 1
+                && arguments.getFirst().value() instanceof Compound.ScalarQuery first
+                && grammar.queries.atTail()) {
+            return jsonGrammar()
+                    .arrayOfQuery(grammar.queries.continued(first.query()), name.position());
+        }
         List<SortItem> orderBy =
                 !arguments.isEmpty() && tokens.at("order") ? grammar.queries.orderBy() : List.of();
+        if (json != null
+                && !tokens.at(")")
+                && !distinct
+                && !all
+                && arguments.stream().allMatch(Argument::isPositional)) {
+            return jsonGrammar()
+                    .rest(
+                            json,
+                            arguments.stream().map(Argument::value).toList(),
+                            orderBy,
+                            name.position());
+        }
         tokens.expect(")");
         if (tokens.at(TokenKind.STRING) && !distinct && !all && orderBy.isEmpty()) {
             return grammar.primaries.typedLiteral(
                     name, arguments.stream().map(Argument::value).toList());
         }
         return withSuffixes(name, arguments, distinct, false, orderBy);
+    }
+
+    private JsonGrammar jsonGrammar() {
+        return new JsonGrammar(
+                tokens,
+                new JsonGrammar.Parts(
+                        grammar.expressions::expression,
+                        grammar.types::type,
+                        grammar.queries::optionalOrderBy,
+                        this::filter,
+                        this::over));
     }
 
     /// A function whose grammar is its own: EXTRACT and the like; null if the word is none of them.
@@ -115,14 +145,7 @@ final class Calls {
             withinGroup = grammar.queries.orderBy();
             tokens.expect(")");
         }
-        Expression filter = null;
-        if (tokens.at("filter", "(")) {
-            tokens.expect("filter", "(");
-            tokens.expect("where");
-            filter = grammar.expressions.expression();
-            tokens.expect(")");
-        }
-        Window over = tokens.at("over") ? over() : null;
+
         return new FunctionCall(
                 name,
                 arguments,
@@ -130,8 +153,8 @@ final class Calls {
                 star,
                 orderBy,
                 withinGroup,
-                filter,
-                over,
+                filter(),
+                over(),
                 FunctionCall.Syntax.CALL,
                 name.position());
     }
@@ -176,8 +199,20 @@ final class Calls {
         return arguments;
     }
 
-    private Window over() {
-        tokens.next();
+    private @Nullable Expression filter() {
+        if (!tokens.accept("filter", "(")) {
+            return null;
+        }
+        tokens.expect("where");
+        Expression filter = grammar.expressions.expression();
+        tokens.expect(")");
+        return filter;
+    }
+
+    private @Nullable Window over() {
+        if (!tokens.accept("over")) {
+            return null;
+        }
         if (tokens.at("(")) {
             return windowSpecification();
         }

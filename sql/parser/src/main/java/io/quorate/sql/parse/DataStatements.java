@@ -1,6 +1,5 @@
 package io.quorate.sql.parse;
 
-import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.DataStatement.Assignment;
@@ -20,7 +19,10 @@ import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.With;
 import io.quorate.sql.parse.cursor.Tokens;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// INSERT, UPDATE, DELETE and MERGE.
@@ -134,26 +136,28 @@ final class DataStatements {
 
     private MergeWhen mergeWhen() {
         int position = tokens.expect("when").position();
-        boolean matched = !tokens.accept("not");
+        DataStatement.Match match =
+                tokens.accept("not")
+                        ? DataStatement.Match.NOT_BY_TARGET
+                        : DataStatement.Match.MATCHED;
         tokens.expect("matched");
-        if (!matched && tokens.accept("by") && !tokens.acceptWord("target")) {
+        if (match != DataStatement.Match.MATCHED
+                && tokens.accept("by")
+                && !tokens.acceptWord("target")) {
             tokens.expectWord("source");
-            throw Tokens.refusal(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "WHEN NOT MATCHED BY SOURCE is not supported",
-                    position);
+            match = DataStatement.Match.NOT_BY_SOURCE;
         }
         Expression condition = tokens.accept("and") ? grammar.expressions.expression() : null;
         tokens.expect("then");
-        return new MergeWhen(matched, condition, mergeAction(matched), position);
+        return new MergeWhen(match, condition, mergeAction(match), position);
     }
 
-    private MergeAction mergeAction(boolean matched) {
+    private MergeAction mergeAction(DataStatement.Match match) {
         int position = tokens.position();
         if (tokens.accept("do", "nothing")) {
             return new MergeAction.DoNothing(position);
         }
-        if (!matched) {
+        if (match == DataStatement.Match.NOT_BY_TARGET) {
             tokens.expect("insert");
             List<Target> columns = tokens.at("(") ? targets() : List.of();
             Overriding overriding = overriding();
@@ -214,7 +218,26 @@ final class DataStatements {
         return where();
     }
 
-    private List<Query.SelectItem> returning() {
-        return tokens.accept("returning") ? grammar.queries.selectItems() : List.of();
+    private DataStatement.Returning returning() {
+        if (!tokens.accept("returning")) {
+            return DataStatement.Returning.NONE;
+        }
+        Map<String, Name> aliases = new HashMap<>();
+        if (tokens.accept("with", "(")) {
+            do {
+                int position = tokens.position();
+                String version = tokens.expectAny("old", "new");
+                tokens.expect("as");
+                if (aliases.put(version, tokens.name()) != null) {
+                    throw Tokens.refusal(
+                            version.toUpperCase(Locale.ROOT)
+                                    + " cannot be specified multiple times",
+                            position);
+                }
+            } while (tokens.accept(","));
+            tokens.expect(")");
+        }
+        return new DataStatement.Returning(
+                aliases.get("old"), aliases.get("new"), grammar.queries.selectItems());
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.cursor.Tokens;
+import io.quorate.sql.parse.json.JsonGrammar;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;
@@ -368,11 +369,8 @@ final class Expressions {
                 tokens.atAny("value", "array", "object") || tokens.atWord("scalar")
                         ? tokens.next().text()
                         : "value";
-        boolean uniqueKeys = tokens.accept("with", "unique");
-        if (uniqueKeys || tokens.accept("without", "unique")) {
-            tokens.acceptWord("keys");
-        }
-        return new Condition.IsJson(operand, kind, uniqueKeys, negated, position);
+        return new Condition.IsJson(
+                operand, kind, JsonGrammar.uniqueKeys(tokens), negated, position);
     }
 
     /// NFC, NFD, NFKC or NFKD in lower case; null if none stands here.

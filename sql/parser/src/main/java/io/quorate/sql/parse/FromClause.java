@@ -18,6 +18,7 @@ import io.quorate.sql.parse.ast.TableExpression.TableReference;
 import io.quorate.sql.parse.ast.TableExpression.TableSample;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.cursor.Tokens;
+import io.quorate.sql.parse.json.JsonGrammar;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;
@@ -265,6 +266,7 @@ final class FromClause {
 
     private @Nullable TableAlias alias() {
         if (grammar.systemTimes.atClause()
+                || JsonGrammar.atFormat(tokens)
                 || (!tokens.accept("as") && !tokens.peek().isColumnName())) {
             return null;
         }
@@ -298,6 +300,7 @@ final class FromClause {
         }
         boolean named =
                 !grammar.systemTimes.atClause()
+                        && !JsonGrammar.atFormat(tokens)
                         && (tokens.accept("as") || tokens.peek().isColumnName());
         if (!named) {
             return functionTable(call, List.of(), lateral, ordinality, null, position);

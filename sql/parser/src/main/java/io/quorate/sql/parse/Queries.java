@@ -16,6 +16,7 @@ import io.quorate.sql.parse.ast.Window;
 import io.quorate.sql.parse.ast.With;
 import io.quorate.sql.parse.ast.kind.Persistence;
 import io.quorate.sql.parse.cursor.Tokens;
+import io.quorate.sql.parse.json.JsonGrammar;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;
@@ -389,7 +390,10 @@ final class Queries {
         if (tokens.accept("as")) {
             return new SelectItem(expression, tokens.label(), position);
         }
-        Name alias = tokens.peek().isBareLabel() ? tokens.label() : null;
+        Name alias =
+                tokens.peek().isBareLabel() && !JsonGrammar.atFormat(tokens)
+                        ? tokens.label()
+                        : null;
         return new SelectItem(expression, alias, position);
     }
 

@@ -144,7 +144,14 @@ public final class RowTypes {
                             "sequence_data",
                             List.of(
                                     new Field("last_value", SqlType.INT8),
-                                    new Field("is_called", SqlType.BOOL))));
+                                    new Field("is_called", SqlType.BOOL))),
+                    new Anonymous(
+                            "control_system",
+                            List.of(
+                                    new Field("pg_control_version", SqlType.INT4),
+                                    new Field("catalog_version_no", SqlType.INT4),
+                                    new Field("system_identifier", SqlType.INT8),
+                                    new Field("pg_control_last_modified", SqlType.TIMESTAMPTZ))));
 
     private static final Map<Integer, List<Field>> FIELDS =
             Map.of(

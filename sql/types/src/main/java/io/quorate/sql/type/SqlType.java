@@ -167,6 +167,8 @@ public record SqlType(
     public static final SqlType RECORD =
             base(2249, "record", TypeKind.RECORD, TypeCategory.PSEUDO, -1, 2287);
     public static final SqlType VOID = base(2278, "void", TypeKind.VOID, TypeCategory.PSEUDO, 4, 0);
+    public static final SqlType CSTRING =
+            base(2275, "cstring", TypeKind.TEXT, TypeCategory.PSEUDO, -2, 1263);
     public static final SqlType ANY = pseudo(2276, "any", 4);
     public static final SqlType ANYARRAY = pseudo(2277, "anyarray", -1);
     public static final SqlType ANYELEMENT = pseudo(2283, "anyelement", 4);

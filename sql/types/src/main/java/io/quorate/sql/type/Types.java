@@ -123,6 +123,7 @@ public final class Types {
                         SqlType.ANY,
                         SqlType.ANYARRAY,
                         SqlType.VOID,
+                        SqlType.CSTRING,
                         SqlType.ANYELEMENT,
                         SqlType.ANYNONARRAY,
                         SqlType.ANYENUM,

@@ -46,7 +46,6 @@ class SyntaxTreeTest {
                     entry(
                             "TableExpression.FunctionTable#lateral",
                             "a function in FROM is always lateral"),
-                    entry("TableExpression.TableSample", REFUSED),
                     entry("TransactionStatement.TwoPhase", REFUSED),
                     entry("Trees.Members", "a cache of accessors, and no part of a tree"),
                     entry("UtilityStatement.CopyEnd.File", REFUSED),

@@ -5,11 +5,11 @@ import io.quorate.sql.algebra.BoundStatement.BoundDelete;
 import io.quorate.sql.algebra.BoundStatement.BoundUpdate;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.bind.dml.ReturningBinder.Version;
 import io.quorate.sql.bind.query.CommonTables;
 import io.quorate.sql.bind.query.ExpressionBinder;
 import io.quorate.sql.bind.query.FromBinder;
 import io.quorate.sql.bind.query.QueryBinder;
-import io.quorate.sql.bind.query.Selection;
 import io.quorate.sql.bind.query.Selection.Output;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.scope.Binding;
@@ -21,7 +21,6 @@ import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.With;
 import java.util.List;
@@ -75,7 +74,12 @@ public final class ChangeBinder {
                                 source.scope(),
                                 source.scope().tables().getFirst())
                         .bind(update.assignments());
-        List<Output> returning = returning(update.returning(), source);
+        List<Output> returning =
+                returning(
+                        update,
+                        source,
+                        new Version(source.rel().types().size(), null),
+                        Version.TARGET);
         BoundUpdate bound =
                 new BoundUpdate(
                         source.commonTables().ofWholeChange(),
@@ -99,7 +103,7 @@ public final class ChangeBinder {
                         delete.where(),
                         Target.Verb.DELETE);
         binding.needs(Right.DELETE, source.target().named().oid(), 0);
-        List<Output> returning = returning(delete.returning(), source);
+        List<Output> returning = returning(delete, source, Version.TARGET, Version.ABSENT);
         BoundDelete bound =
                 new BoundDelete(
                         source.commonTables().ofWholeChange(),
@@ -140,8 +144,9 @@ public final class ChangeBinder {
         return new Source(changed, rel, scope, commonTables);
     }
 
-    private List<Output> returning(List<Query.SelectItem> items, Source source) {
-        return Selection.bind(
-                items, new ExpressionBinder(binding, source.scope(), Place.RETURNING), true);
+    private List<Output> returning(
+            DataStatement change, Source source, Version before, Version after) {
+        return new ReturningBinder(binding, change, source.scope().tables().getFirst())
+                .bind(source.scope(), before, after);
     }
 }

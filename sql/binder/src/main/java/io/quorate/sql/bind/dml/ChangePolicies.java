@@ -92,7 +92,8 @@ final class ChangePolicies {
 
     private BoundInsert insert(BoundInsert insert) {
         BoundConflict conflict = insert.conflict();
-        boolean reads = (conflict != null && conflict.inferred()) || readTarget(insert.returning());
+        boolean reads =
+                (conflict != null && conflict.inferred()) || readFrom(0, insert.returning());
         List<BoundCheck> checks = checks(Command.INSERT, reads);
         if (conflict != null && conflict.updates()) {
             checks.addAll(checks(Command.UPDATE, reads));
@@ -122,7 +123,8 @@ final class ChangePolicies {
         boolean reads =
                 readsTarget(update.source())
                         || readTarget(values(update.assignments()))
-                        || readTarget(update.returning());
+                        || readTarget(update.returning())
+                        || readFrom(update.source().types().size(), update.returning());
         return new BoundUpdate(
                 update.with(),
                 update.table(),
@@ -154,6 +156,7 @@ final class ChangePolicies {
                                         !Exprs.slots(each)
                                                 .get(firstSlot, firstSlot + width + 1)
                                                 .isEmpty())
+                        || readFrom(firstSlot + width + 2, merge.returning())
                         || merge.branches().stream()
                                 .anyMatch(branch -> readsTarget(branch, firstSlot));
         if (reads) {
@@ -237,6 +240,11 @@ final class ChangePolicies {
                 .anyMatch(each -> !Exprs.slots(each).get(0, width + 1).isEmpty());
     }
 
+    /// Whether any reads this slot or a later one. RETURNING finds the old row at the end.
+    private static boolean readFrom(int slot, List<Expr> expressions) {
+        return expressions.stream().anyMatch(each -> Exprs.slots(each).length() > slot);
+    }
+
     private static List<Expr> values(List<Assignment> assignments) {
         return assignments.stream().map(Assignment::value).toList();
     }
@@ -303,7 +311,7 @@ final class ChangePolicies {
     }
 
     /// Both conditions; the second is evaluated only where the first holds.
-    private static Expr inTurn(Expr first, @Nullable Expr second) {
+    static Expr inTurn(Expr first, @Nullable Expr second) {
         return second == null
                 ? first
                 : new Expr.Case(List.of(first, second, Expr.Constant.FALSE), SqlType.BOOL);

@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.BoundStatement.BoundConflict;
 import io.quorate.sql.algebra.BoundStatement.BoundInsert;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.bind.dml.ReturningBinder.Version;
 import io.quorate.sql.bind.query.CommonTables;
 import io.quorate.sql.bind.query.Domains;
 import io.quorate.sql.bind.query.ExpressionBinder;
@@ -351,7 +352,11 @@ public final class InsertBinder {
                                         mayUpdate,
                                         item.tables().getFirst().alias()))
                         .scope(base);
-        return Selection.bind(
-                insert.returning(), new ExpressionBinder(binding, scope, Place.RETURNING), true);
+        int width = target.table().columns().size();
+        return new ReturningBinder(binding, insert, scope.tables().getFirst())
+                .bind(
+                        scope,
+                        mayUpdate ? Version.ifKeyAt(2 * width + 1, width + 1) : Version.ABSENT,
+                        Version.TARGET);
     }
 }

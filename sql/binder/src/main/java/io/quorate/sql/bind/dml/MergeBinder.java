@@ -1,36 +1,42 @@
 package io.quorate.sql.bind.dml;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.BoundStatement.BoundMerge;
 import io.quorate.sql.algebra.BoundStatement.MergeAction;
 import io.quorate.sql.algebra.BoundStatement.MergeBranch;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.bind.dml.ReturningBinder.Version;
 import io.quorate.sql.bind.query.CommonTables;
 import io.quorate.sql.bind.query.ExpressionBinder;
 import io.quorate.sql.bind.query.FromBinder;
 import io.quorate.sql.bind.query.QueryBinder;
-import io.quorate.sql.bind.query.Selection;
 import io.quorate.sql.bind.query.Selection.Output;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.DataStatement.Match;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
-import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Binds MERGE: the data source joined with the table, and what becomes of each row.
 public final class MergeBinder {
@@ -77,6 +83,13 @@ public final class MergeBinder {
         Scope base = commonTables.define(merge.with());
         FromBinder from = new FromBinder(binding, queries);
         FromBinder.Item source = from.leftOf(merge.source(), base);
+        boolean keepsTarget =
+                merge.branches().stream().anyMatch(each -> each.match() == Match.NOT_BY_SOURCE);
+        Expr marker =
+                keepsTarget ? new Expr.ColumnRef(source.rel().types().size(), SqlType.BOOL) : null;
+        if (marker != null) {
+            source = marked(source, marker);
+        }
         FromBinder.Item target = names.item(alias, true);
         refuseSameName(source, target.tables().getFirst().alias(), merge.source().position());
         Scope both = from.joined(JoinKind.INNER, source, target, Expr.Constant.TRUE).scope(base);
@@ -88,17 +101,29 @@ public final class MergeBinder {
                         .anyMatch(
                                 each -> each.action() instanceof DataStatement.MergeAction.Insert);
         FromBinder.Item joined =
-                from.joined(inserts ? JoinKind.LEFT : JoinKind.INNER, source, target, condition);
+                from.joined(joinKind(inserts, keepsTarget), source, target, condition);
         commonTables.sourceBound();
         List<MergeBranch> branches = new ArrayList<>();
         for (DataStatement.MergeWhen branch : merge.branches()) {
-            Scope scope = branch.matched() ? both : source.scope(base);
-            if (!branch.matched()) {
-                refuseTarget(branch, target.tables().getFirst().alias());
+            Scope scope =
+                    switch (branch.match()) {
+                        case MATCHED -> both;
+                        case NOT_BY_TARGET -> source.scope(base);
+                        case NOT_BY_SOURCE ->
+                                new Scope(
+                                        base.closure(),
+                                        List.of(both.tables().getLast()),
+                                        both.tables().getLast().columns(),
+                                        base.commonTables());
+                    };
+            try {
+                branches.add(branch(merge, branch, changed, scope, marker));
+            } catch (QuorateException error) {
+                throw explained(error, both);
             }
-            branches.add(branch(merge, branch, changed, scope));
         }
-        List<Output> returning = returning(merge, both, joined.rel().types().size());
+        List<Output> returning =
+                returning(merge, both, joined.rel().types().size(), table.columns().size());
         BoundMerge bound =
                 new BoundMerge(
                         commonTables.ofWholeChange(),
@@ -113,7 +138,41 @@ public final class MergeBinder {
         return ChangePolicies.apply(bound, changed, binding);
     }
 
-    private List<Output> returning(DataStatement.Merge merge, Scope both, int actionSlot) {
+    private static JoinKind joinKind(boolean keepsSource, boolean keepsTarget) {
+        if (keepsTarget) {
+            return keepsSource ? JoinKind.FULL : JoinKind.RIGHT;
+        }
+        return keepsSource ? JoinKind.LEFT : JoinKind.INNER;
+    }
+
+    /// The source with one more column, which is NULL only where the join finds no row of it.
+    private static FromBinder.Item marked(FromBinder.Item source, Expr marker) {
+        List<Expr> values = new ArrayList<>(BoundRel.references(source.rel()));
+        values.add(Expr.Constant.TRUE);
+        List<Scope.Table> tables = new ArrayList<>();
+        for (Scope.Table table : source.tables()) {
+            Scope.Table guarded =
+                    table.withHidden(
+                            table.hidden().stream()
+                                    .map(column ->
+                                            column.mapped(value ->
+                                                    SystemColumns.ifPresent(marker, value)))
+                                    .toList());
+            tables.add(
+                    table.whole() == Scope.WholeRow.RECORD
+                            ? guarded.optional().withMarker(marker)
+                            : guarded);
+        }
+        return new FromBinder.Item(
+                new Rel.Project(source.rel(), values),
+                tables,
+                source.columns(),
+                source.lateral(),
+                source.locks());
+    }
+
+    private List<Output> returning(
+            DataStatement.Merge merge, Scope both, int actionSlot, int width) {
         List<Scope.Table> tables = new ArrayList<>(both.tables());
         Scope.Table target = tables.removeLast();
         List<Scope.Column> hidden = new ArrayList<>(target.hidden());
@@ -126,21 +185,26 @@ public final class MergeBinder {
                         null));
         tables.add(target.withHidden(hidden));
         Scope scope = new Scope(both.closure(), tables, both.columns(), both.commonTables());
-        return Selection.bind(
-                merge.returning(), new ExpressionBinder(binding, scope, Place.RETURNING), true);
+        int oldKeySlot = actionSlot + 1 + width;
+        return new ReturningBinder(binding, merge, target)
+                .bind(
+                        scope,
+                        Version.ifKeyAt(oldKeySlot, width + 2),
+                        Version.ifKeyAt(oldKeySlot + 1, 0));
     }
 
     private static void refuseUnreachable(DataStatement.Merge merge) {
-        boolean[] closed = new boolean[2];
+        Set<Match> closed = EnumSet.noneOf(Match.class);
         for (DataStatement.MergeWhen branch : merge.branches()) {
-            int kind = branch.matched() ? 1 : 0;
-            if (closed[kind]) {
+            if (closed.contains(branch.match())) {
                 throw Errors.error(
                         ErrorCode.SYNTAX_ERROR,
                         "unreachable WHEN clause specified after unconditional WHEN clause",
                         0);
             }
-            closed[kind] = branch.condition() == null;
+            if (branch.condition() == null) {
+                closed.add(branch.match());
+            }
         }
     }
 
@@ -154,34 +218,36 @@ public final class MergeBinder {
         }
     }
 
-    /// A row without a match has no columns of the table.
-    private static void refuseTarget(DataStatement.MergeWhen branch, String alias) {
-        List<Node> parts = new ArrayList<>(List.of(branch.action()));
-        if (branch.condition() != null) {
-            parts.add(branch.condition());
+    /// Gives PostgreSQL's message to an error for naming the side of the join that a branch lacks.
+    private static QuorateException explained(QuorateException error, Scope both) {
+        for (Scope.Table table : both.tables()) {
+            if (error.message().equals(ExpressionBinder.missingTable(table.alias(), 0).message())) {
+                return ExpressionBinder.unreachableTable(table.alias(), error.position());
+            }
         }
-        for (Node part : parts) {
-            Trees.walk(
-                    part,
-                    node -> {
-                        if (node instanceof Expression.ColumnReference column
-                                && column.parts().size() > 1
-                                && column.parts().get(column.parts().size() - 2).equals(alias)) {
-                            throw ExpressionBinder.unreachableTable(alias, column.position());
-                        }
-                    });
-        }
+        return error;
     }
 
+    /// @param marker NULL for a row of the target without one of the source; null if the join has no such rows
     private MergeBranch branch(
-            DataStatement.Merge merge, DataStatement.MergeWhen branch, Target target, Scope scope) {
+            DataStatement.Merge merge,
+            DataStatement.MergeWhen branch,
+            Target target,
+            Scope scope,
+            @Nullable Expr marker) {
         Expression condition = branch.condition();
         Expr bound =
                 condition == null
                         ? null
                         : new ExpressionBinder(binding, scope, Place.MERGE_WHEN)
                                 .bindCondition(condition, "WHEN");
-        return new MergeBranch(branch.matched(), bound, action(merge, branch, target, scope));
+        boolean hasTarget = branch.match() != Match.NOT_BY_TARGET;
+        if (hasTarget && marker != null) {
+            bound =
+                    ChangePolicies.inTurn(
+                            new Expr.IsNull(marker, branch.match() == Match.MATCHED), bound);
+        }
+        return new MergeBranch(hasTarget, bound, action(merge, branch, target, scope));
     }
 
     private MergeAction action(
@@ -224,7 +290,7 @@ public final class MergeBinder {
                         ? null
                         : Query.of(new Query.Values(List.of(values), insert.position())),
                 null,
-                List.of(),
+                DataStatement.Returning.NONE,
                 insert.position());
     }
 }

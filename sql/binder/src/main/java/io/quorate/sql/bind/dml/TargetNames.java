@@ -101,7 +101,7 @@ public record TargetNames(Binding binding, QualifiedName name, Target target) {
                 current -> target.item(from, current.alias(), withKey));
     }
 
-    private static RangeEntry entryOf(Scope.Table table) {
+    static RangeEntry entryOf(Scope.Table table) {
         return new RangeEntry(
                 table.alias(), table.columns().stream().map(Scope.Column::resolved).toList());
     }

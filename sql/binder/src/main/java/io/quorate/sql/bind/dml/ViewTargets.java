@@ -148,7 +148,7 @@ public final class ViewTargets {
                                 below.named(),
                                 current -> below.item(from, current.alias(), false))
                         .scope(Scope.empty(new Closure(), List.of()));
-        ExpressionBinder expressions = new ExpressionBinder(inner, scope, Place.SELECT);
+        ExpressionBinder expressions = ExpressionBinder.ofSelectList(inner, scope, select);
         List<Selection.Output> outputs = Selection.bind(select.items(), expressions, true);
         List<Target.Seen> columns = new ArrayList<>();
         for (int i = 0; i < outputs.size(); i++) {

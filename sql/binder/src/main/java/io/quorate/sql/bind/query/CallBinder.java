@@ -2,10 +2,11 @@ package io.quorate.sql.bind.query;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.bind.json.JsonBinder;
+import io.quorate.sql.bind.json.JsonOperands;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollationBinder;
 import io.quorate.sql.bind.resolve.OperatorBinder;
@@ -35,9 +36,10 @@ import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.Windowed;
 import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.SortItem;
-import io.quorate.sql.parse.ast.kind.SqlJson;
+import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -47,7 +49,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Binds calls of functions and aggregates.
-final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller {
+final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller, JsonOperands.Host {
     private final ExpressionBinder expressions;
     private final Coercer coercer;
 
@@ -61,6 +63,10 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller {
         Binding binding = expressions.binding();
         List<RoutineDescriptor> candidates =
                 RoutineCalls.candidates(call, oid, binding, expressions.place());
+        Compound.Json json = expressions.place() == Place.CALL ? null : JsonBinder.meaningOf(call);
+        if (json != null && candidates.isEmpty()) {
+            return JsonBinder.bind(json, call, expressions.json());
+        }
         if (candidates.isEmpty()) {
             OrderedSets.refuseHypothetical(call);
         }
@@ -96,13 +102,9 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller {
                     && mayBeBuiltIn(call)) {
                 return mergeAction(call);
             }
-            try {
-                return builtIn(call, written, arguments);
-            } catch (QuorateException error) {
-                throw arguments.isEmpty() || !binding.functions().exists(call.name().last())
-                        ? SqlJson.explain(error, call.name().parts(), call.position())
-                        : error;
-            }
+            return json != null
+                    ? JsonBinder.bind(json, call, expressions.json())
+                    : builtIn(call, written, arguments);
         }
         Expr bound = resolved(call, found.routine(), found.arguments());
         return bound instanceof Expr.Call plain && expressions.place() != Place.FROM
@@ -153,6 +155,16 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller {
     @Override
     public Expr checked(Expr value, long declared) {
         return new Domains(expressions.binding()).checked(value, declared);
+    }
+
+    @Override
+    public Expr bind(Expression expression) {
+        return expressions.bind(expression);
+    }
+
+    @Override
+    public JsonOperands.ResultType resultType(TypeName name) {
+        return new JsonOperands.ResultType(expressions.type(name), expressions.domain(name));
     }
 
     /// JDBC passes a parameter of type `void` for each output of a function.
@@ -231,7 +243,8 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller {
         return resolved(call, routine, coerced);
     }
 
-    private Expr resolved(
+    @Override
+    public Expr resolved(
             Expression.FunctionCall call, ResolvedRoutine routine, List<Expr> coerced) {
         int position = call.position();
         OrderedSets.check(call, routine);

@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.SubqueryKind;
+import io.quorate.sql.bind.json.JsonBinder;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.scope.Binding;
@@ -90,6 +91,7 @@ final class CompoundBinder {
             case Compound.ArrayQuery query -> arrayQuery(query);
             case Compound.ScalarQuery query -> scalarQuery(query);
             case Compound.Grouping grouping -> grouping(grouping);
+            case Compound.Json json -> JsonBinder.bind(json, json, expressions.json());
             case Compound.ValueFunction function -> valueFunction(function);
         };
     }

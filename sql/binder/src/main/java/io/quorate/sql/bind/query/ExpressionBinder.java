@@ -6,6 +6,7 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
+import io.quorate.sql.bind.json.JsonOperands;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollationBinder;
 import io.quorate.sql.bind.resolve.CursorRows;
@@ -26,6 +27,7 @@ import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.stored.BoundForms;
 import io.quorate.sql.type.BitString;
@@ -74,6 +76,13 @@ public final class ExpressionBinder {
         this.rows = new RowBinder(this, coercer);
     }
 
+    /// For a select list that is bound apart from its block. It may name the block's windows.
+    public static ExpressionBinder ofSelectList(Binding binding, Scope scope, Query.Select select) {
+        ExpressionBinder expressions = new ExpressionBinder(binding, scope, Place.SELECT);
+        expressions.windows.define(select.windows(), expressions);
+        return expressions;
+    }
+
     public Binding binding() {
         return binding;
     }
@@ -98,6 +107,10 @@ public final class ExpressionBinder {
 
     OperatorBinder operators() {
         return operators;
+    }
+
+    JsonOperands json() {
+        return new JsonOperands(binding, coercer, calls);
     }
 
     Windows windows() {
@@ -291,13 +304,18 @@ public final class ExpressionBinder {
 
     private Expr cast(Expression.Cast cast) {
         Expr value = castTo(type(cast.type()), cast.operand(), cast.position());
-        TypeDescriptor made =
-                TypeBinder.made(binding.typeNameAt(place, cast.type()), binding.context());
-        long declared = DeclaredDomains.oidOf(made, cast.type().isArray());
+        long declared = domain(cast.type());
         if (declared != 0) {
             binding.declare(cast, DeclaredType.ofDomain(declared, binding.context().schema()));
         }
         return new Domains(binding).checked(value, declared);
+    }
+
+    /// The [declared type][DeclaredDomains] of a written type; 0 if it has no domain.
+    long domain(TypeName name) {
+        return DeclaredDomains.oidOf(
+                TypeBinder.made(binding.typeNameAt(place, name), binding.context()),
+                name.isArray());
     }
 
     /// A written type; a definition that is being stored will refer to a user's type by its id.
@@ -462,7 +480,7 @@ public final class ExpressionBinder {
                                 + "\", but it cannot be referenced from this part of the query.");
     }
 
-    static QuorateException missingTable(String alias, int position) {
+    public static QuorateException missingTable(String alias, int position) {
         return Errors.error(
                 ErrorCode.UNDEFINED_TABLE,
                 "missing FROM-clause entry for table \"" + alias + "\"",

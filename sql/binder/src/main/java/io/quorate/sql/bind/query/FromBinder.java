@@ -11,7 +11,9 @@ import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.Rel.LockTarget;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.algebra.TableTree;
+import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.SavedTids;
+import io.quorate.sql.bind.resolve.TableSamples;
 import io.quorate.sql.bind.routine.TransitionTables;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
@@ -38,12 +40,14 @@ import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.stored.Sources;
+import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -199,21 +203,24 @@ public final class FromBinder {
     }
 
     private Item table(TableExpression.TableReference reference, Scope base) {
-        if (reference.sample() != null) {
-            throw Errors.unsupported("TABLESAMPLE", reference.position());
-        }
+
         QualifiedName name = reference.name();
         CommonTableDefinition common =
                 name.qualifier().isEmpty() ? CommonTables.find(base, name, binding) : null;
         if (common != null) {
+            TableSamples.refuse(reference);
             return named(common.use(reference.position()), name.last(), reference.alias(), null)
                     .hiding(common.hiddenColumns());
         }
         BoundRel transition = TransitionTables.find(name, binding);
         if (transition != null) {
+            TableSamples.refuse(reference);
             return named(transition, name.last(), reference.alias(), null);
         }
         Relation relation = relation(name);
+        if (relation instanceof ViewDescriptor || relation instanceof SystemView) {
+            TableSamples.refuse(reference);
+        }
         binding.needs(Right.SELECT, relation.oid(), 0);
         binding.record(found -> found.relation(reference, relation));
         StoredQuery.Source source = binding.source(BoundSql.id(name));
@@ -226,8 +233,53 @@ public final class FromBinder {
         if (lock != null && !(relation instanceof SystemView)) {
             binding.needs(Right.UPDATE, relation.oid(), 0);
         }
-        return RangeTable.restored(
-                binding, reference, relation, current -> item(relation, current, lock));
+        Item item =
+                RangeTable.restored(
+                        binding, reference, relation, current -> item(relation, current, lock));
+        return reference.sample() == null ? item : sampled(item, reference.sample(), base);
+    }
+
+    private Item sampled(Item table, TableExpression.TableSample sample, Scope base) {
+        Expr condition =
+                TableSamples.condition(
+                        sample,
+                        table.tables().getFirst().keySlot(),
+                        (argument, type) -> sampleArgument(argument, type, base));
+        return new Item(
+                new Rel.Filter(table.rel(), condition),
+                table.tables(),
+                table.columns(),
+                table.lateral(),
+                table.locks());
+    }
+
+    /// Binds it as a subquery, so that all rows get the same value.
+    private Expr sampleArgument(Expression written, SqlType type, Scope base) {
+        Closure closure = new Closure(base, Place.LATERAL);
+        Expr given =
+                new ExpressionBinder(
+                                binding, Scope.empty(closure, base.commonTables()), Place.SAMPLE)
+                        .bind(written);
+        Expr value =
+                new Coercer(binding)
+                        .toOrNull(given, type, CastContext.ASSIGNMENT, written.position());
+        if (value == null) {
+            throw Errors.error(
+                    ErrorCode.DATATYPE_MISMATCH,
+                    "argument of TABLESAMPLE must be type %s, not type %s"
+                            .formatted(type.format(), given.type().format()),
+                    written.position());
+        }
+        Rel query = new Rel.Project(Rel.Values.ONE_ROW, List.of(value));
+        List<Expr> arguments = closure.argumentsOf(query);
+        return new Expr.Subquery(
+                Expr.SubqueryKind.SCALAR,
+                query,
+                List.of(),
+                List.of(),
+                arguments,
+                type,
+                queries.initPlan(query, arguments));
     }
 
     private Item item(
@@ -259,7 +311,9 @@ public final class FromBinder {
 
     private Item rows(
             Target target, TableExpression.TableReference reference, @Nullable Lock lock) {
-        Item item = target.as(reference).item(this, reference.alias(), lock != null);
+        Item item =
+                target.as(reference)
+                        .item(this, reference.alias(), lock != null || reference.sample() != null);
         Policies policies = Policies.of(target, binding);
         if (policies != null) {
             Rel visible =

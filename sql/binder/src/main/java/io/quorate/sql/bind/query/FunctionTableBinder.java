@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.bind.json.JsonTableBinder;
 import io.quorate.sql.bind.query.FromBinder.Item;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.Derivations;
@@ -26,6 +27,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.function.SqlFunction;
+import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
@@ -61,6 +63,14 @@ final class FunctionTableBinder {
                             "Use separate UNNEST() calls inside ROWS FROM(), and attach a column definition list to each one.");
         }
         TableExpression.TableAlias alias = table.alias();
+        if (functions.getFirst().call() instanceof Compound.Json.Table json
+                && functions.getFirst().columns().isEmpty()
+                && !table.rowsFrom()
+                && !table.ordinality()) {
+            String name = alias == null ? OutputNames.of(json) : alias.name().text();
+            return from.named(
+                    new JsonTableBinder(expressions.json(), json).bind(name), name, alias, null);
+        }
         List<Expr> calls = new ArrayList<>();
         List<Expr> values = new ArrayList<>();
         List<OutputColumn> columns = new ArrayList<>();

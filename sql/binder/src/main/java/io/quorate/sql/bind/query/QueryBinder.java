@@ -116,7 +116,7 @@ public final class QueryBinder {
                 query, seen.size() == 1 ? seen.getFirst().declared() : DeclaredType.ofRecord(seen));
     }
 
-    private int initPlan(Rel query, List<Expr> arguments) {
+    int initPlan(Rel query, List<Expr> arguments) {
         return arguments.isEmpty() && Rels.isVolatile(query) ? binding.nextCommonTable() + 1 : 0;
     }
 

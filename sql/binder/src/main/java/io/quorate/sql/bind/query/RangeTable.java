@@ -110,7 +110,11 @@ public final class RangeTable {
     }
 
     public static Item withOrigins(Item item, RangeEntry entry, boolean isRelation) {
-        Scope.Table table = item.tables().getFirst();
+        Scope.Table table = withOrigins(item.tables().getFirst(), entry, isRelation);
+        return item.withNames(List.of(table), table.columns());
+    }
+
+    public static Scope.Table withOrigins(Scope.Table table, RangeEntry entry, boolean isRelation) {
         List<Scope.Column> columns = new ArrayList<>();
         for (Scope.Column column : table.columns()) {
             columns.add(column.withOrigin(new RangeEntry.Origin(entry, columns.size())));
@@ -121,10 +125,6 @@ public final class RangeTable {
                 table.hidden().stream()
                         .map(column -> column.withOrigin(new RangeEntry.Origin(entry, -1)))
                         .toList();
-        return item.withNames(
-                List.of(
-                        table.withNames(table.alias(), table.schema(), columns, row)
-                                .withHidden(hidden)),
-                columns);
+        return table.withNames(table.alias(), table.schema(), columns, row).withHidden(hidden);
     }
 }

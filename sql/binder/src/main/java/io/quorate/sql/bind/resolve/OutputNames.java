@@ -75,6 +75,7 @@ public final class OutputNames {
             case Compound.ArrayConstructor array -> strong("array");
             case Compound.ArrayQuery array -> strong("array");
             case Compound.Grouping grouping -> strong("grouping");
+            case Compound.Json json -> strong(json.function().sqlName());
             case Compound.ScalarQuery query -> ofQuery(query.query());
             case Compound.ValueFunction function ->
                     strong(

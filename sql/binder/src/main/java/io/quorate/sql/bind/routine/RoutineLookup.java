@@ -66,7 +66,8 @@ public final class RoutineLookup {
                 return RoutineTypes.TRIGGER.oid();
             }
             if (List.of("event_trigger", "internal", "cstring", "language_handler")
-                    .contains(name.last())) {
+                            .contains(name.last())
+                    && TypeBinder.made(type, context) == null) {
                 throw Errors.unsupported("a routine with the type " + name.last(), type.position());
             }
         }

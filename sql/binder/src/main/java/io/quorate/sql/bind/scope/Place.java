@@ -18,6 +18,7 @@ public record Place(String name, boolean aggregates, boolean sets, boolean windo
     public static final Place LATERAL =
             new Place("FROM clause of their own query level", false, false, false);
     public static final Place FROM = new Place("functions in FROM", false, true, false);
+    public static final Place SAMPLE = new Place("TABLESAMPLE", false, false, false);
     public static final Place UPDATE = new Place("UPDATE", false, false, false);
     public static final Place MERGE_WHEN = new Place("MERGE WHEN conditions", false, false, false);
     public static final Place RETURNING = new Place("RETURNING", false, false, false);

@@ -9,6 +9,7 @@ import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The names that an expression may use: those of one query block's FROM, and through the closure
@@ -17,13 +18,23 @@ import org.jspecify.annotations.Nullable;
 /// @param tables what can stand before a dot
 /// @param columns what can stand alone, in the order of `*`
 /// @param commonTables what WITH defines, the innermost first
+/// @param rowVersions OLD and NEW in RETURNING, whose columns always need the qualifier
 public record Scope(
         Closure closure,
         List<Table> tables,
         List<Column> columns,
-        List<CommonTableName> commonTables) {
+        List<CommonTableName> commonTables,
+        List<Table> rowVersions) {
     /// The hidden column that `merge_action()` reads. No identifier is empty.
     public static final String MERGE_ACTION = "";
+
+    public Scope(
+            Closure closure,
+            List<Table> tables,
+            List<Column> columns,
+            List<CommonTableName> commonTables) {
+        this(closure, tables, columns, commonTables, List.of());
+    }
 
     public enum WholeRow {
         RECORD,
@@ -190,7 +201,16 @@ public record Scope(
     }
 
     public Scope withCommonTables(List<CommonTableName> newCommonTables) {
-        return new Scope(closure, tables, columns, newCommonTables);
+        return new Scope(closure, tables, columns, newCommonTables, rowVersions);
+    }
+
+    public Scope withRowVersion(Table version) {
+        return new Scope(
+                closure,
+                tables,
+                columns,
+                commonTables,
+                Stream.concat(rowVersions.stream(), Stream.of(version)).toList());
     }
 
     /// The column of that name alone, here or further out; null if there is none.
@@ -241,6 +261,11 @@ public record Scope(
 
     /// The table of that name in this block.
     public @Nullable Table findHere(@Nullable String schema, String alias, int position) {
+        for (Table version : rowVersions) {
+            if (schema == null && version.alias().equals(alias)) {
+                return version;
+            }
+        }
         Table found = null;
         for (Table table : tables) {
             if (table.alias().equals(alias) && (schema == null || schema.equals(table.schema()))) {

@@ -78,6 +78,12 @@ public final class TypeResolver {
                                     + "\" does not exist")
                     .withPosition(written.position());
         }
+        if (type.sameTypeAs(SqlType.CSTRING)) {
+            throw new QuorateException(
+                            ErrorCode.INVALID_TABLE_DEFINITION,
+                            "pseudo-type cstring cannot be used here")
+                    .withPosition(written.position());
+        }
         if (written.intervalFields() != null) {
             type = type.withTypmod(Typmods.ofInterval(written.intervalFields().sql(), modifiers));
         }

@@ -120,7 +120,7 @@ final class GrantTargets {
         List<Securable> objects = new ArrayList<>();
         for (QualifiedName name : statement.objects()) {
             if (!statement.allInSchema()) {
-                objects.add(object(statement.kind(), name, session));
+                objects.add(find(statement.kind(), name, session));
                 continue;
             }
             Kind kind =
@@ -146,35 +146,39 @@ final class GrantTargets {
         return objects;
     }
 
-    /// @param kind TABLE takes any relation or sequence
+    /// An object that has an owner, which a temporary one has not.
     static Securable object(ObjectKind kind, QualifiedName name, DdlSession session) {
-        Schema schema = session.changes().known();
-        Securable object =
-                switch (kind) {
-                    case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> relation(kind, name, session);
-                    case DATABASE -> Securable.of(schema.catalog().requireDatabase(name.last()));
-                    case SCHEMA -> {
-                        DdlErrors.requireSchema(name.last(), schema, 0);
-                        NamespaceDescriptor namespace = schema.namespace(name.last());
-                        if (namespace == null) {
-                            throw DdlErrors.unsupported(
-                                    "a privilege on a system schema", name.position());
-                        }
-                        yield Securable.of(namespace);
-                    }
-                    case TYPE, DOMAIN -> {
-                        TypeDescriptor type = UserTypes.find(name, schema, session);
-                        if (type == null) {
-                            throw UserTypes.missing(name);
-                        }
-                        yield Securable.of(type);
-                    }
-                    default -> throw unsupported(kind, name.position());
-                };
+        Securable object = find(kind, name, session);
         if (object.isTemporary()) {
-            throw DdlErrors.unsupported("a privilege on a temporary object", name.position());
+            throw DdlErrors.unsupported(
+                    "an owner or a default privilege for a temporary object", name.position());
         }
         return object;
+    }
+
+    /// @param kind TABLE takes any relation or sequence
+    private static Securable find(ObjectKind kind, QualifiedName name, DdlSession session) {
+        Schema schema = session.changes().known();
+        return switch (kind) {
+            case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> relation(kind, name, session);
+            case DATABASE -> Securable.of(schema.catalog().requireDatabase(name.last()));
+            case SCHEMA -> {
+                DdlErrors.requireSchema(name.last(), schema, 0);
+                NamespaceDescriptor namespace = schema.namespace(name.last());
+                if (namespace == null) {
+                    throw DdlErrors.unsupported("a privilege on a system schema", name.position());
+                }
+                yield Securable.of(namespace);
+            }
+            case TYPE, DOMAIN -> {
+                TypeDescriptor type = UserTypes.find(name, schema, session);
+                if (type == null) {
+                    throw UserTypes.missing(name);
+                }
+                yield Securable.of(type);
+            }
+            default -> throw unsupported(kind, name.position());
+        };
     }
 
     private static Securable relation(ObjectKind kind, QualifiedName name, DdlSession session) {

@@ -44,11 +44,18 @@ public final class Grants {
         List<Long> grantees = GrantTargets.grantees(statement, session);
         for (Securable object : objects) {
             Schema schema = changes.known();
+            Map<Integer, Set<Right>> wanted = wanted(object, schema);
+            if (object.isTemporary()) {
+                // Every role of its session has all privileges on it, so a GRANT holds already.
+                if (statement.revoke()) {
+                    warn(true, object, 0);
+                }
+                continue;
+            }
             long owner = Acls.owner(schema, object.oid());
             List<Grant> before = Acls.grants(schema, object);
             AclEditor acl = new AclEditor(before, owner, schema);
-            wanted(object, schema)
-                    .forEach((column, rights) -> change(object, column, rights, grantees, acl));
+            wanted.forEach((column, rights) -> change(object, column, rights, grantees, acl));
             if (!acl.grants().equals(before) || session.principal().owns(object)) {
                 changes.put(new RightsDescriptor(object.oid(), owner, acl.grants()));
             }

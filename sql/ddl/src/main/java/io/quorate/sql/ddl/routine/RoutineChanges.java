@@ -109,7 +109,8 @@ public final class RoutineChanges {
                 new Grants(grant.rights(), session)
                         .run(
                                 grant.routines().stream()
-                                        .map(each -> lasting(require(grant.rights().kind(), each)))
+                                        .map(each ->
+                                                Securable.of(require(grant.rights().kind(), each)))
                                         .toList());
                 return grant.rights().revoke() ? "REVOKE" : "GRANT";
             }
@@ -281,7 +282,7 @@ public final class RoutineChanges {
 
     private static Securable lasting(RoutineDescriptor routine) {
         if (Schema.isTemporary(routine.schema())) {
-            throw DdlErrors.unsupported("a privilege on a temporary object", 0);
+            throw DdlErrors.unsupported("an owner for a temporary object", 0);
         }
         return Securable.of(routine);
     }

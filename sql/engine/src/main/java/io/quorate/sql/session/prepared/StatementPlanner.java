@@ -23,6 +23,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.catalog.SchemaReads.Recorded;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.exec.CompiledPlan;
@@ -336,6 +337,9 @@ public final class StatementPlanner {
         }
         plan.privileges().check(principal);
         Schema seen = session.schema();
+        if (!plan.locks().views().isEmpty() && session.settings().restrictsViews()) {
+            refuseViews(plan, seen);
+        }
         if (seen.version() < principal.schema().version() && !principal.isSuperuser()) {
             Principal then = Principal.of(seen, principal.oid());
             if (session.transactions().active().hasChosenSnapshot()) {
@@ -345,6 +349,16 @@ public final class StatementPlanner {
             }
         }
         return plan;
+    }
+
+    private static void refuseViews(CompiledPlan plan, Schema schema) {
+        for (long oid : plan.locks().views()) {
+            if (schema.relation(oid) instanceof ViewDescriptor view) {
+                throw new QuorateException(
+                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "access to non-system view \"" + view.name() + "\" is restricted");
+            }
+        }
     }
 
     private BoundStatement boundOf(StatementHandle handle, Schema schema) {

@@ -24,7 +24,6 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.numeric.UnsignedText;
-import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import java.util.ArrayList;
@@ -101,7 +100,7 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
 
     private Reply identify(CommandTokens tokens) {
         tokens.end();
-        ClusterNodes membership = services.meta().membership();
+
         return new Reply(
                 "IDENTIFY_SYSTEM",
                 List.of(
@@ -110,8 +109,7 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
                         new Column("xlogpos"),
                         new Column("dbname")),
                 Arrays.asList(
-                        Long.toString(
-                                membership == null ? 0 : membership.map().id() & Long.MAX_VALUE),
+                        Long.toString(services.systemIdentifier()),
                         1L,
                         UnsignedText.formatLsn(services.changeLog().current()),
                         session.schema().database().name()),

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.statistics.UsageCounter;
@@ -15,7 +16,10 @@ import io.quorate.sql.system.PrivilegeFunctions;
 import io.quorate.sql.system.RelationSizes;
 import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.system.pgcatalog.LargeObjectFamily;
+import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.type.NetworkTypes;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypedDatum;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.encoding.TypeText;
@@ -23,6 +27,7 @@ import io.quorate.sql.type.value.XidSnapshot;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.net.InetSocketAddress;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +72,8 @@ public final class CatalogCalls {
                     "pg_logical_slot_get_changes",
                     "pg_logical_slot_peek_changes" ->
                     slots.call(function, arguments);
+            case "pg_control_system" -> controlSystem();
+            case "pg_ls_tmpdir" -> temporaryFiles(arguments);
             case "pg_postmaster_start_time" -> services.startMicros();
             case "pg_current_snapshot" -> currentSnapshot(transaction);
             case "pg_export_snapshot" -> exportSnapshot(schema, transaction);
@@ -104,6 +111,36 @@ public final class CatalogCalls {
                     new Interval(0, 0, session.transactions().active().readLagNanos() / 1_000);
             default -> overCatalog(function, arguments, schema);
         };
+    }
+
+    /// There is no control file, so only the identifier has a value.
+    private List<TypedDatum> controlSystem() {
+        return List.of(
+                new TypedDatum("pg_control_version", SqlType.INT4, null),
+                new TypedDatum("catalog_version_no", SqlType.INT4, null),
+                new TypedDatum("system_identifier", SqlType.INT8, services.systemIdentifier()),
+                new TypedDatum("pg_control_last_modified", SqlType.TIMESTAMPTZ, null));
+    }
+
+    /// The files to which this node's queries have spilled. As in PostgreSQL, both tablespaces have the same.
+    private Iterator<List<TypedDatum>> temporaryFiles(@Nullable Object[] arguments) {
+        if (!session.principal().hasPrivilegesOf(RoleDirectory.MONITOR)) {
+            throw Principal.refusal("permission denied for function pg_ls_tmpdir");
+        }
+        if (arguments.length > 0
+                && arguments[0] instanceof Long oid
+                && oid != Oids.DEFAULT_TABLESPACE
+                && oid != Oids.GLOBAL_TABLESPACE) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_OBJECT, "tablespace with OID " + oid + " does not exist");
+        }
+        return services.files().sizes().entrySet().stream()
+                .map(file ->
+                        List.of(
+                                new TypedDatum("name", SqlType.TEXT, file.getKey()),
+                                new TypedDatum("size", SqlType.INT8, file.getValue()),
+                                new TypedDatum("modification", SqlType.TIMESTAMPTZ, null)))
+                .iterator();
     }
 
     private @Nullable Object hostOf(@Nullable InetSocketAddress address) {

@@ -141,7 +141,7 @@ public final class RowStatement {
         return plan;
     }
 
-    @Nullable Object[] parameters() {
+    public @Nullable Object[] parameters() {
         return parameters;
     }
 

@@ -28,6 +28,7 @@ import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.WriterId;
+import io.quorate.sql.system.UsageFunctions;
 import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.type.SessionFormat;
@@ -380,6 +381,9 @@ record StatementCalls(
         }
         if (function.equals("pg_get_sequence_data") && arguments[0] instanceof Long oid) {
             return functions.sequences().dataOf(schema, oid);
+        }
+        if (UsageFunctions.answers(function) && arguments[0] instanceof Long oid) {
+            return new UsageFunctions(functions.systemViews().apply(schema)).call(function, oid);
         }
         if (function.equals("pg_sequence_last_value") && arguments[0] instanceof Long oid) {
             return functions.sequences().lastOfAnySession(schema, oid);

@@ -96,11 +96,15 @@ public final class StatementContext implements AutoCloseable {
 
     /// Starts a plan without parameters inside a utility statement. A query does not see what its routines write.
     public Execution start(CompiledPlan inner) {
+        return start(inner, new Object[0]);
+    }
+
+    Execution start(CompiledPlan inner, @Nullable Object[] parameters) {
         InternalView view =
                 inner.mayRunVolatileRoutine() && !inner.physical().writes()
                         ? transaction().statement().view()
                         : null;
-        Execution started = inner.start(execution(new Object[0]));
+        Execution started = inner.start(execution(parameters));
         return view == null ? started : new QueryInView(started, view);
     }
 

@@ -465,9 +465,12 @@ public final class StatementRunner {
 
     /// Starts a plan inside a DDL statement, on a snapshot at which it is valid. If it is not, the parent restarts.
     public Execution startInSchemaChange(
-            StatementContext parent, Schema schema, CompiledPlan plan) {
+            StatementContext parent,
+            Schema schema,
+            CompiledPlan plan,
+            @Nullable Object[] parameters) {
         PhysicalPlan physical = plan.physical();
-        RowStatement statement = RowStatement.of(_ -> plan);
+        RowStatement statement = new RowStatement(_ -> plan, parameters, null);
         if (physical.kind() == PhysicalPlan.Kind.SELECT && physical.writes()) {
             return new FinishedQuery(change(statement, false));
         }
@@ -487,7 +490,7 @@ public final class StatementRunner {
         }
         guard.noteReads(schema, physical.access().scanned());
         transactions.writerId().beforeReading(context.transaction(), plan);
-        return context.start(plan);
+        return context.start(plan, parameters);
     }
 
     /// A context for expressions that read no table. At READ COMMITTED the transaction moves on to a new snapshot.

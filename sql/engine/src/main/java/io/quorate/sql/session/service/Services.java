@@ -27,6 +27,7 @@ import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.plancache.PlanCache;
 import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.ClusterNodes;
 import io.quorate.txn.internal.NodeTransactions;
 
 /// What all sessions of a node share.
@@ -62,4 +63,11 @@ public record Services(
         StatementMonitor monitor,
         LogSettings logSettings,
         RegionClient regions,
-        long startMicros) {}
+        long startMicros) {
+
+    /// The number by which clients tell this cluster from others.
+    public long systemIdentifier() {
+        ClusterNodes membership = meta.membership();
+        return membership == null ? 0 : membership.map().id() & Long.MAX_VALUE;
+    }
+}

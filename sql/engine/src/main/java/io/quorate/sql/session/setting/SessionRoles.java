@@ -49,6 +49,9 @@ public final class SessionRoles {
         settings.declare(USER, login.name(), input -> acceptUser(input.value()));
         settings.declare(ROLE, NONE, input -> acceptRole(input.value()));
         settings.askForSuperuser(() -> principal().isSuperuser());
+        settings.askForReaderOfAll(() ->
+                principal().hasPrivilegesOf(RoleDirectory.READ_ALL_SETTINGS)
+                        || principal().hasPrivilegesOf(RoleDirectory.MONITOR));
     }
 
     /// The role whose privileges count. The same object while neither the catalog nor a setting changes.

@@ -6,6 +6,7 @@ import static io.quorate.sql.session.setting.ValueRule.oneOf;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.ddl.subscription.SubscriptionChanges;
 import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
 import io.quorate.sql.session.setting.ValueRule.Input;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// The definitions of all built-in settings.
 final class SettingCatalog {
@@ -59,6 +61,19 @@ final class SettingCatalog {
     /// By lower-case name, sorted.
     static final Map<String, SettingDefinition> ALL =
             Collections.unmodifiableMap(new SettingCatalog().definitions);
+
+    /// The other settings of PostgreSQL's server, by name. They never change, so sessions keep no copy.
+    static final Map<String, SettingDefinition> FIXED =
+            rows("fixed-settings.tsv").stream()
+                    .collect(
+                            Collectors.toUnmodifiableMap(
+                                    row -> row[0],
+                                    row ->
+                                            new SettingDefinition(
+                                                    row[0],
+                                                    row.length > 1 ? row[1] : "",
+                                                    Effect.READ_ONLY,
+                                                    TEXT)));
 
     private final Map<String, SettingDefinition> definitions = new TreeMap<>();
 
@@ -109,6 +124,7 @@ final class SettingCatalog {
             applied(measure.setting(), measure.defaultThreshold(), new NumberRule(false, "", 0, 1));
         }
         applied("read_consistency", "leader", oneOf("leader", "follower", "stale"));
+        applied(Settings.RESTRICTED_KINDS, "", SettingCatalog::relationKinds);
         applied("search_path", "\"$user\", public", TEXT);
         applied("statement_forwarding", "on", bool());
         applied("statement_timeout", "0", TIMEOUT);
@@ -126,6 +142,18 @@ final class SettingCatalog {
         singleValue("default_table_access_method", "heap", TEXT);
         singleValue("default_tablespace", "", TEXT);
         singleValue("default_with_oids", "off", bool());
+        singleValue("allow_in_place_tablespaces", "off", bool());
+        singleValue("allow_system_table_mods", "off", bool());
+        singleValue("backslash_quote", "safe_encoding", TEXT);
+        singleValue("createrole_self_grant", "", TEXT);
+        singleValue("exit_on_error", "off", bool());
+        singleValue("ignore_checksum_failure", "off", bool());
+        singleValue("lo_compat_privileges", "off", bool());
+        singleValue("local_preload_libraries", "", TEXT);
+        singleValue("scram_iterations", "4096", TEXT);
+        singleValue("session_preload_libraries", "", TEXT);
+        singleValue("timezone_abbreviations", "Default", TEXT);
+        singleValue("zero_damaged_pages", "off", bool());
         singleValue("password_encryption", "scram-sha-256", TEXT);
         singleValue("quote_all_identifiers", "off", bool());
         applied(Settings.REPLICATION_ROLE, "origin", oneOf("origin", "replica", "local"));
@@ -166,14 +194,17 @@ final class SettingCatalog {
         readOnly("max_slot_wal_keep_size", "-1");
         readOnly("max_wal_senders", Integer.toString(SlotStore.SLOTS_MAX));
         readOnly("wal_level", "logical");
-        // There is no autovacuum. Monitoring queries read its settings all the same.
-        readOnly("autovacuum", "off");
-        readOnly("autovacuum_naptime", "1min");
-        readOnly("autovacuum_vacuum_threshold", "50");
-        readOnly("autovacuum_vacuum_scale_factor", "0.2");
+        // A subscription has one worker, and there are no others.
+        for (String limit :
+                List.of(
+                        "max_active_replication_origins",
+                        "max_logical_replication_workers",
+                        "max_worker_processes")) {
+            readOnly(limit, Integer.toString(SubscriptionChanges.SUBSCRIPTIONS_MAX));
+        }
 
         ClusterSettings.ALL.values().forEach(this::add);
-        addTuningSettings();
+        rows("settings-without-effect.tsv").forEach(row -> add(tuningSetting(row)));
     }
 
     private void addVectorSettings() {
@@ -206,14 +237,14 @@ final class SettingCatalog {
         definitions.put(definition.name().toLowerCase(Locale.ROOT), definition);
     }
 
-    private void addTuningSettings() {
-        String resource = "settings-without-effect.tsv";
+    private static List<String[]> rows(String resource) {
         try (InputStream in = SettingCatalog.class.getResourceAsStream(resource)) {
             byte[] bytes = Check.present(in, "the jar holds its resources").readAllBytes();
-            new String(bytes, StandardCharsets.UTF_8)
+            return new String(bytes, StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.startsWith("#"))
-                    .forEach(line -> add(tuningSetting(line.split("\t"))));
+                    .map(line -> line.split("\t"))
+                    .toList();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(resource, unreadable);
         }
@@ -251,6 +282,17 @@ final class SettingCatalog {
     private static String floatDigits(Input input) {
         new NumberRule(true, "", -Double.MAX_VALUE, Double.MAX_VALUE).accept(input);
         return new NumberRule(true, "", -15, 3).orWarn().accept(input);
+    }
+
+    private static String relationKinds(Input input) {
+        for (String kind : input.folded().split(",", -1)) {
+            if (!input.value().isBlank()
+                    && !List.of("view", "foreign-table").contains(kind.strip())) {
+                throw input.invalid()
+                        .withDetail("Unrecognized key word: \"" + kind.strip() + "\".");
+            }
+        }
+        return input.value();
     }
 
     private static String locale(Input input) {

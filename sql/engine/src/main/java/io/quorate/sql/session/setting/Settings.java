@@ -36,12 +36,14 @@ public final class Settings {
     public static final List<String> TRANSACTION_MODES =
             List.of("transaction_isolation", "transaction_read_only", "transaction_deferrable");
 
+    public static final String DATA_DIRECTORY = "data_directory";
     public static final String SLOT_KEEP_TIME = "max_slot_keep_time";
     public static final String SENDER_TIMEOUT = "wal_sender_timeout";
 
     static final String REPLICATION_ROLE = "session_replication_role";
     static final String SYNCHRONOUS_COMMIT = "synchronous_commit";
     static final String TEMP_FILE_LIMIT = "temp_file_limit";
+    static final String RESTRICTED_KINDS = "restrict_nonsystem_relation_kind";
 
     /// Settings that concern the connection or its waits. A delegate has values of its own.
     private static final Set<String> OF_GATEWAY =
@@ -77,6 +79,7 @@ public final class Settings {
     private long version;
     private boolean hasSetTransactionTimeout;
     private BooleanSupplier isSuperuser = () -> false;
+    private BooleanSupplier readsAll = () -> false;
     private UnaryOperator<String> qualifyConfiguration = name -> name;
 
     private Function<String, @Nullable String> ofCluster = _ -> null;
@@ -138,6 +141,19 @@ public final class Settings {
 
     void askForSuperuser(BooleanSupplier answer) {
         isSuperuser = answer;
+    }
+
+    void askForReaderOfAll(BooleanSupplier answer) {
+        readsAll = answer;
+    }
+
+    private boolean mayRead(String key) {
+        return !key.equals(DATA_DIRECTORY) || readsAll.getAsBoolean();
+    }
+
+    /// Whether statements must not use users' views, as `pg_dump` asks.
+    public boolean restrictsViews() {
+        return key(require(RESTRICTED_KINDS)).contains("view");
     }
 
     /// Gives the value of each of the [ClusterSettings]; null for its default.
@@ -271,6 +287,17 @@ public final class Settings {
         String key = key(name);
         if (key.startsWith("server_version")) {
             followPostgresVersion();
+        }
+        if (!mayRead(key)) {
+            throw new QuorateException(
+                    ErrorCode.INSUFFICIENT_PRIVILEGE,
+                    "must be superuser or have privileges of pg_read_all_settings to examine \""
+                            + key
+                            + "\"");
+        }
+        SettingDefinition fixed = SettingCatalog.FIXED.get(key);
+        if (fixed != null) {
+            return fixed.defaultValue();
         }
         String changed = ClusterSettings.ALL.containsKey(key) ? ofCluster.apply(key) : null;
         return changed != null ? changed : values.get(key);
@@ -461,8 +488,11 @@ public final class Settings {
     /// The rows of SHOW ALL and `pg_settings`, sorted by name.
     public List<Setting> listed() {
         followPostgresVersion();
+        Map<String, SettingDefinition> all = new TreeMap<>(definitions);
+        all.putAll(SettingCatalog.FIXED);
+        all.keySet().removeIf(key -> !mayRead(key));
         List<Setting> listed = new ArrayList<>();
-        definitions.forEach((key, each) ->
+        all.forEach((key, each) ->
                 listed.add(
                         new Setting(
                                 each.name(),
@@ -486,8 +516,12 @@ public final class Settings {
         return version;
     }
 
+    private @Nullable SettingDefinition definitionOf(String key) {
+        return definitions.getOrDefault(key, SettingCatalog.FIXED.get(key));
+    }
+
     private SettingDefinition define(String name) {
-        SettingDefinition definition = definitions.get(key(name));
+        SettingDefinition definition = definitionOf(key(name));
         if (definition != null) {
             return definition;
         }
@@ -541,7 +575,7 @@ public final class Settings {
     }
 
     private String resetValue(String key) {
-        SettingDefinition definition = definitions.get(key);
+        SettingDefinition definition = definitionOf(key);
         return startValues.getOrDefault(key, definition == null ? "" : definition.defaultValue());
     }
 

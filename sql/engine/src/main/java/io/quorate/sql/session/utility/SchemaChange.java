@@ -56,8 +56,10 @@ import io.quorate.sql.plan.ConversionPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.session.portal.RowPortals;
+import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.routine.SessionRoutines;
+import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
@@ -95,6 +97,9 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     /// Null unless the statement has a query with AS OF SYSTEM TIME.
     private @Nullable Supplier<PastQuery> pastQuery;
+
+    /// The query of CREATE TABLE AS EXECUTE; null for other statements.
+    private @Nullable RowStatement prepared;
 
     SchemaChange(
             Services services,
@@ -279,8 +284,11 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     @Override
-    public List<OutputColumn> columnsOf(Query query) {
-        CompiledPlan plan = planner.plan(query, session.schema(), DeclaredParameters.NONE);
+    public List<OutputColumn> columnsOf(Statement query) {
+        CompiledPlan plan =
+                prepared != null
+                        ? prepared.planFor(session.schema())
+                        : planner.plan(query, session.schema(), DeclaredParameters.NONE);
         plan.locks().named().forEach(lock -> changes().lock(DdlLock.KEEP_DEFINITION, lock.table()));
         return plan.physical().columns();
     }
@@ -291,7 +299,12 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     @Override
-    public Execution run(Query query) {
+    public Execution run(Statement query) {
+        if (prepared != null) {
+            Schema schema = session.schema();
+            return runner.startInSchemaChange(
+                    parent, schema, prepared.planFor(schema), prepared.parameters());
+        }
         return start(context ->
                 services.binder()
                         .bindWithPrivileges(
@@ -299,6 +312,22 @@ final class SchemaChange implements DdlStatementSession, JobSession {
                                 context,
                                 () -> planner.parametersOf(DeclaredParameters.NONE),
                                 OpenLiterals.none()));
+    }
+
+    SchemaChange withPrepared(StatementHandle query, @Nullable Object[] values) {
+        if (!query.hasPlan() || !(query.statement() instanceof Query)) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE, "prepared statement is not a SELECT");
+        }
+        // It does not see the variables of a routine that executes it.
+        prepared =
+                new RowStatement(
+                        schema ->
+                                planner.withVariables(
+                                        null, () -> planner.planOf(query, values, schema)),
+                        values,
+                        null);
+        return this;
     }
 
     SchemaChange withPastQuery(Supplier<PastQuery> query) {
@@ -332,7 +361,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     private Execution start(CompiledPlan plan, Schema schema) {
-        return runner.startInSchemaChange(parent, schema, plan);
+        return runner.startInSchemaChange(parent, schema, plan, new Object[0]);
     }
 
     private ExecutionContext context(Schema schema) {

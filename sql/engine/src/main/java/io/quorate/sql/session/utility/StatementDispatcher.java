@@ -287,6 +287,17 @@ public final class StatementDispatcher implements ClientStatements {
                                             .withPastQuery(
                                                     snapshots.queryFor(
                                                             asOf, handle, values, context))));
+            case TableStatement.CreateTableAs create
+                    when create.source() instanceof UtilityStatement.Execute execute -> {
+                StatementHandle query = prepared.statementOf(execute);
+                yield done(
+                        changeSchema(
+                                create,
+                                schemaChange(context)
+                                        .withPrepared(
+                                                query,
+                                                prepared.valuesOf(execute, query, context))));
+            }
             case UtilityStatement.Flashback flashback ->
                     done(flashback(flashback, schemaChange(context)));
             case ObjectStatement.OnSubscription change -> done(subscriptions(context).run(change));

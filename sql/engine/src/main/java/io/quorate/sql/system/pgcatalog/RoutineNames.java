@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.function.resolve.SupportFunction;
 import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SessionFormat;
@@ -35,7 +36,7 @@ public final class RoutineNames {
 
     public RoutineNames(Functions functions) {
         this.functions = functions;
-        for (SupportFunction function : SupportFunction.all()) {
+        for (SupportFunction function : functions.uncallable()) {
             support.put(function.oid(), function);
             supportOids.put(function.name(), function.oid());
         }
@@ -74,9 +75,7 @@ public final class RoutineNames {
     private static String typeName(long oid) {
         SqlType type =
                 oid == RoutineTypes.TRIGGER.oid() ? RoutineTypes.TRIGGER : Types.byOid((int) oid);
-        return type != null
-                ? type.format()
-                : Objects.equals(INTERNAL_TYPES.get("cstring"), oid) ? "cstring" : "internal";
+        return type != null ? type.format() : "internal";
     }
 
     @Nullable Routine builtIn(long oid) {

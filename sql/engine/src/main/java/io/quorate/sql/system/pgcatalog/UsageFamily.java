@@ -16,11 +16,26 @@ import io.quorate.sql.type.datetime.DateTimes;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The `pg_stat` views of databases, tables and indexes. A figure that is not counted is NULL.
 public final class UsageFamily {
 
+    /// No row version waits for a VACUUM.
+    public static final long DEAD_ROWS = 0;
+
     private UsageFamily() {}
+
+    /// The planner's estimate; 0 before the table is first analyzed.
+    public static long liveRows(TableDescriptor table) {
+        return table.statistics() == null ? 0 : Math.round(table.statistics().rows());
+    }
+
+    /// When the counters of a database were last reset, as a `timestamptz`; null if never.
+    public static @Nullable Long resetMicros(UsageTotals usage, long database) {
+        Long millis = usage.resetMillis().get(database);
+        return millis == null ? null : (Long) ((millis - DateTimes.EPOCH_SECONDS * 1_000) * 1_000);
+    }
 
     public static void register(Contents contents) {
         contents.ofSession(PG_CATALOG, "pg_stat_database", UsageFamily::databases);
@@ -43,18 +58,14 @@ public final class UsageFamily {
                                         SessionActivity::database, Collectors.counting()));
         for (DatabaseDescriptor database : context.schema().catalog().databases()) {
             long oid = database.oid();
-            RowSet.Row row =
-                    rows.row()
-                            .set("datid", oid)
-                            .set("datname", database.name())
-                            .set("numbackends", sessions.getOrDefault(oid, 0L))
-                            .set("xact_commit", usage.get(Kind.COMMITS.of(oid)))
-                            .set("xact_rollback", usage.get(Kind.ROLLBACKS.of(oid)))
-                            .set("deadlocks", usage.get(Kind.DEADLOCKS.of(oid)));
-            Long resetMillis = usage.resetMillis().get(oid);
-            if (resetMillis != null) {
-                row.set("stats_reset", (resetMillis - DateTimes.EPOCH_SECONDS * 1_000) * 1_000);
-            }
+            rows.row()
+                    .set("datid", oid)
+                    .set("datname", database.name())
+                    .set("numbackends", sessions.getOrDefault(oid, 0L))
+                    .set("xact_commit", usage.get(Kind.COMMITS.of(oid)))
+                    .set("xact_rollback", usage.get(Kind.ROLLBACKS.of(oid)))
+                    .set("deadlocks", usage.get(Kind.DEADLOCKS.of(oid)))
+                    .set("stats_reset", resetMicros(usage, oid));
         }
     }
 
@@ -69,6 +80,8 @@ public final class UsageFamily {
             rowOf(table, rows)
                     .set("seq_scan", usage.get(Kind.SEQUENTIAL_SCANS.of(oid)))
                     .set("idx_scan", usage.sum(indexes))
+                    .set("n_live_tup", liveRows(table))
+                    .set("n_dead_tup", DEAD_ROWS)
                     .set("n_tup_ins", usage.get(Kind.INSERTS.of(oid)))
                     .set("n_tup_upd", usage.get(Kind.UPDATES.of(oid)))
                     .set("n_tup_hot_upd", usage.get(Kind.HOT_UPDATES.of(oid)))

@@ -6,7 +6,7 @@ import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.OperatorDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.system.pgcatalog.SupportFunction;
+import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.CastContext;
@@ -23,7 +23,7 @@ final class OperatorRows {
             return;
         }
         Map<String, Long> estimators = new HashMap<>();
-        SupportFunction.all().forEach(each -> estimators.put(each.name(), each.oid()));
+        Functions.builtin().uncallable().forEach(each -> estimators.put(each.name(), each.oid()));
         for (CatalogObject each : schema.all(CatalogKind.OPERATOR)) {
             OperatorDescriptor operator = (OperatorDescriptor) each;
             List<Long> types = operator.operandTypes();

@@ -10,9 +10,9 @@ import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.WindowFunction;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.function.resolve.SupportFunction;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.RoutineNames;
-import io.quorate.sql.system.pgcatalog.SupportFunction;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.CastContext;
@@ -75,7 +75,7 @@ public final class RoutineFamily {
                 case WindowFunction _ -> row.set("prokind", "w").set("provolatile", "i");
             }
         }
-        for (SupportFunction function : SupportFunction.all()) {
+        for (SupportFunction function : functions.uncallable()) {
             routine(rows, function.oid(), function.name(), function.arguments())
                     .set("prorettype", function.result())
                     .set("prokind", "f")
@@ -203,7 +203,10 @@ public final class RoutineFamily {
     }
 
     private static boolean isInstalled(Routine routine, Schema schema) {
+        List<String> name = List.of(routine.name());
         return AvailableExtension.provides(routine.oid(), schema)
+                && (AvailableExtension.neededBy(name) == null
+                        || AvailableExtension.providing(name, schema) != null)
                 && areInstalled(routine.argumentTypes(), schema);
     }
 

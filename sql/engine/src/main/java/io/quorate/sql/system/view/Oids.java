@@ -28,6 +28,7 @@ public final class Oids {
     public static final long SQL_LANGUAGE = 14;
     public static final long PLPGSQL_LANGUAGE = 13_564;
     public static final long DEFAULT_TABLESPACE = 1663;
+    public static final long GLOBAL_TABLESPACE = 1664;
 
     public static final long PG_CATALOG = 11;
 

@@ -6,6 +6,7 @@ import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,18 @@ public abstract class ChangeOperator implements Operator {
             }
             rows.add(values);
         }
+    }
+
+    /// Counts an updated row. RETURNING stands over the input's row with the new values, followed by the old values and key.
+    final void updated(@Nullable Object[] input, @Nullable Object[] newRow) {
+        if (returning == null) {
+            changed(input);
+            return;
+        }
+        @Nullable Object[] row = Arrays.copyOf(input, input.length + newRow.length + 1);
+        System.arraycopy(input, 0, row, input.length, newRow.length + 1);
+        System.arraycopy(newRow, 0, row, 0, newRow.length);
+        changed(row);
     }
 
     private @Nullable Object[] returned(List<Scalar> expressions, @Nullable Object[] row) {

@@ -95,9 +95,11 @@ public final class InsteadOperator extends ChangeOperator {
                                 (_, _) -> {});
         if (result != null) {
             checks.checkViews(result);
-            @Nullable Object[] returned = given.clone();
-            System.arraycopy(result, 0, returned, 0, width);
-            changed(returned);
+            if (node == null) {
+                changed(result);
+            } else {
+                updated(given, result);
+            }
         }
     }
 }

@@ -66,7 +66,7 @@ public final class LockRowsOperator implements Operator {
 
     @Override
     public void open() {
-        if (frame.run().view() != null && RowRecheck.supports(node.input())) {
+        if (frame.run().view() != null && RowRecheck.supportsLock(node)) {
             view = frame.run().view();
         }
 

@@ -167,11 +167,16 @@ public final class MergeOperator extends ChangeOperator {
             return;
         }
         int first = change.source().length;
-        @Nullable Object[] all = Arrays.copyOf(change.source(), first + width + 2);
+        @Nullable Object[] all = Arrays.copyOf(change.source(), first + 2 * width + 4);
         System.arraycopy(row, 0, all, first, width);
         all[first + width] = key;
         all[first + width + 1] =
                 change.oldKey() == null ? "INSERT" : change.newKey() == null ? "DELETE" : "UPDATE";
+        if (change.oldRow() != null) {
+            System.arraycopy(change.oldRow(), 0, all, first + width + 2, width);
+        }
+        all[all.length - 2] = change.oldKey();
+        all[all.length - 1] = change.newKey();
         changed(all);
     }
 

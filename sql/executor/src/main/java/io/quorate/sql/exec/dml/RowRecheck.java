@@ -39,12 +39,22 @@ public final class RowRecheck {
     public static boolean supportsQuery(PlanNode root) {
         return switch (root) {
             case PlanNode.Project _, PlanNode.Limit _ -> supportsQuery(root.inputs().getFirst());
-            case PlanNode.LockRows lock -> supports(lock.input());
+            case PlanNode.LockRows lock -> supportsLock(lock);
             default -> false;
         };
     }
 
-    static boolean supports(PlanNode node) {
+    /// A sampled table has keys too, although it may not be locked.
+    static boolean supportsLock(PlanNode.LockRows lock) {
+        return supports(lock.input()) && countTables(lock.input()) <= lock.targets().size();
+    }
+
+    private static int countTables(PlanNode node) {
+        int own = node.inputs().isEmpty() || node instanceof PlanNode.LookupJoin ? 1 : 0;
+        return own + node.inputs().stream().mapToInt(RowRecheck::countTables).sum();
+    }
+
+    private static boolean supports(PlanNode node) {
         boolean here =
                 switch (node) {
                     case PlanNode.TableScan scan -> scan.withKey();

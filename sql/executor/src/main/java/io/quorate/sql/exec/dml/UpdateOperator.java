@@ -192,9 +192,7 @@ public final class UpdateOperator extends ChangeOperator {
             }
             written = updated.row();
         }
-        @Nullable Object[] row = source.clone();
-        System.arraycopy(written, 0, row, 0, width);
-        changed(row);
+        updated(source, written);
     }
 
     private void write(HeldRows changes, TableWriter writer, int width) {
@@ -219,9 +217,7 @@ public final class UpdateOperator extends ChangeOperator {
             Change each = changeOf(change, width);
             Cancellation.step();
             writer.writeNew(each.oldKey(), each.oldRow(), each.newKey(), each.newRow());
-            @Nullable Object[] row = each.sourceRow();
-            System.arraycopy(each.newRow(), 0, row, 0, width);
-            changed(row);
+            updated(each.sourceRow(), each.newRow());
         }
     }
 

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.exclusion.ExclusionChecker;
 import io.quorate.sql.exclusion.ExclusionIndex;
 import io.quorate.sql.exec.dml.TableWriter.Arbiter;
+import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.RowArrays;
@@ -348,7 +349,7 @@ public final class UpsertOperator extends ChangeOperator {
         if (triggers != null) {
             triggers.afterInsert(proposal.key(), proposal.row());
         }
-        changed(withXmax(proposal.row(), false));
+        changed(returned(proposal.row(), null, Evaluator.NO_ROW));
     }
 
     private void update(Proposal proposal, int obstacle, TableWriter writer) {
@@ -372,7 +373,7 @@ public final class UpsertOperator extends ChangeOperator {
             Triggers.Updated updated = triggers.update(writer, oldKey, oldRow, newRow);
             if (updated != null) {
                 written.add(updated.key());
-                changed(withXmax(updated.row(), true));
+                changed(returned(updated.row(), oldKey, oldRow));
             }
             return;
         }
@@ -387,7 +388,7 @@ public final class UpsertOperator extends ChangeOperator {
             }
         }
         wrote(newKey, writer.arbiters(conflict, newKey, newRow));
-        changed(withXmax(newRow, true));
+        changed(returned(newRow, oldKey, oldRow));
     }
 
     private @Nullable Object[] assigned(@Nullable Object[] both, int width) {
@@ -398,15 +399,18 @@ public final class UpsertOperator extends ChangeOperator {
         return newRow;
     }
 
-    /// RETURNING finds `xmax` behind the columns.
-    private @Nullable Object[] withXmax(@Nullable Object[] row, boolean isUpdated) {
+    /// RETURNING finds `xmax` behind the columns, then the values and the key that an updated row had.
+    private @Nullable Object[] returned(
+            @Nullable Object[] row, @Nullable ByteSlice oldKey, @Nullable Object[] oldRow) {
         if (node.returning() == null) {
             return row;
         }
         int width = table.columns().size();
-        @Nullable Object[] longer = Arrays.copyOf(row, width + 1);
+        @Nullable Object[] longer = Arrays.copyOf(row, 2 * width + 2);
+        System.arraycopy(oldRow, 0, longer, width + 1, oldRow.length);
+        longer[2 * width + 1] = oldKey;
         longer[width] =
-                isUpdated
+                oldKey != null
                         ? Types.xid(
                                 frame().context()
                                         .call()

@@ -140,7 +140,7 @@ final class RowFile implements AutoCloseable {
         }
         position += out.length();
         account.wrote(out.length());
-        files.wrote(out.length());
+        files.wrote(path, out.length());
         noteBlock();
         if (out.length() > WIDE_BLOCK_BYTES) {
             // Many files are written at once, and each would keep a buffer for its widest row.

@@ -6,6 +6,10 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.metrics.Metrics;
 import java.io.IOException;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +27,7 @@ public final class TemporaryFiles {
     private final AtomicLong openFiles = new AtomicLong();
     private final AtomicLong heldBytesMax = new AtomicLong();
     private final LongAdder writtenBytes;
+    private final Map<String, Long> bytesByPath = new ConcurrentHashMap<>();
 
     public TemporaryFiles(Disk disk, Metrics metrics) {
         this.disk = disk;
@@ -40,6 +45,13 @@ public final class TemporaryFiles {
         } catch (IOException failure) {
             throw failed("could not delete old temporary files", failure);
         }
+    }
+
+    /// The bytes in each file, by its name.
+    public SortedMap<String, Long> sizes() {
+        SortedMap<String, Long> sizes = new TreeMap<>();
+        bytesByPath.forEach((path, bytes) -> sizes.put(path.substring(FOLDER.length() + 1), bytes));
+        return sizes;
     }
 
     /// A file for one query; [#delete] it.
@@ -69,6 +81,7 @@ public final class TemporaryFiles {
     /// @param wasOpened whether there may be a file at all
     void delete(String path, boolean wasOpened) {
         openFiles.decrementAndGet();
+        bytesByPath.remove(path);
         try {
             if (wasOpened) {
                 disk.delete(path);
@@ -85,7 +98,8 @@ public final class TemporaryFiles {
         }
     }
 
-    void wrote(long bytes) {
+    void wrote(String path, long bytes) {
+        bytesByPath.merge(path, bytes, Long::sum);
         writtenBytes.add(bytes);
     }
 

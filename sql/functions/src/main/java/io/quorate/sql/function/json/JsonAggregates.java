@@ -10,8 +10,11 @@ import io.quorate.sql.json.JsonFormat;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// `json_agg`, `json_object_agg` and those of `jsonb`. Nulls are elements too; of no rows at all the
@@ -24,6 +27,79 @@ public final class JsonAggregates {
         registry.aggregate("jsonb_agg", ValueArray::new);
         registry.aggregate("json_object_agg", TextObject::new);
         registry.aggregate("jsonb_object_agg", ValueObject::new);
+        registry.aggregate(
+                "json_agg_strict", (s, c) -> new Selective(new TextArray(s, c), true, false, "[]"));
+        registry.aggregate(
+                "jsonb_agg_strict",
+                (s, c) -> new Selective(new ValueArray(s, c), true, false, Json.of(List.of())));
+        for (String suffix : List.of("_strict", "_unique", "_unique_strict")) {
+            boolean skipsNulls = suffix.endsWith("_strict");
+            boolean isUnique = suffix.startsWith("_unique");
+            registry.aggregate(
+                    "json_object_agg" + suffix,
+                    (s, c) -> new Selective(new TextObject(s, c), skipsNulls, isUnique, "{  }"));
+            registry.aggregate(
+                    "jsonb_object_agg" + suffix,
+                    (s, c) ->
+                            new Selective(
+                                    new ValueObject(s, c),
+                                    skipsNulls,
+                                    isUnique,
+                                    Json.of(Map.of())));
+        }
+    }
+
+    /// The variants that leave out null values, or refuse a repeated key.
+    private static final class Selective implements Accumulator {
+        private final Collector<?> kept;
+        private final boolean skipsNulls;
+        private final boolean isUnique;
+        private final Object empty;
+        private final Set<String> keys = new LinkedHashSet<>();
+        private boolean hasRows;
+
+        /// @param empty the result if all rows are left out
+        Selective(Collector<?> kept, boolean skipsNulls, boolean isUnique, Object empty) {
+            this.kept = kept;
+            this.skipsNulls = skipsNulls;
+            this.isUnique = isUnique;
+            this.empty = empty;
+        }
+
+        @Override
+        public boolean collects() {
+            return true;
+        }
+
+        @Override
+        public void add(@Nullable Object[] arguments) {
+            hasRows = true;
+            if (kept.types.size() == 2) {
+                addKey(kept.key(arguments));
+            }
+            if (!skipsNulls || arguments[kept.types.size() - 1] != null) {
+                kept.add(arguments);
+            }
+        }
+
+        private void addKey(String key) {
+            if (isUnique) {
+                JsonConstructors.addUnique(key, keys, empty instanceof Json);
+            }
+        }
+
+        @Override
+        public void merge(Accumulator other) {
+            Selective more = (Selective) other;
+            hasRows |= more.hasRows;
+            more.keys.forEach(this::addKey);
+            kept.merge(more.kept);
+        }
+
+        @Override
+        public @Nullable Object result() {
+            return hasRows ? Objects.requireNonNullElse(kept.result(), empty) : null;
+        }
     }
 
     /// What they have in common: a converter and the types of the arguments.

@@ -170,8 +170,17 @@ public final class JsonFields {
         };
     }
 
-    /// @param key of the member, for the hints of errors
-    private record Conversion(String key, SessionFormat format) {
+    /// Converts a JSON array to an array, or an object to a row.
+    static Object structure(Json json, SqlType type, SessionFormat format) {
+        Conversion conversion = new Conversion(null, format);
+        JsonPiece piece = source(json);
+        return type.isArray()
+                ? conversion.array(piece, type)
+                : populated(type, null, object(piece), format);
+    }
+
+    /// @param key of the member, for the hints of errors; null for a whole document
+    private record Conversion(@Nullable String key, SessionFormat format) {
         Object value(JsonPiece json, SqlType type) {
             String string = json instanceof JsonPiece.Scalar scalar ? scalar.string() : null;
             return switch (type.kind()) {
@@ -249,10 +258,11 @@ public final class JsonFields {
             }
         }
 
-        private static QuorateException expectedArray(String place) {
-            return new QuorateException(
-                            ErrorCode.INVALID_TEXT_REPRESENTATION, "expected JSON array")
-                    .withHint("See " + place + ".");
+        private QuorateException expectedArray(String place) {
+            QuorateException error =
+                    new QuorateException(
+                            ErrorCode.INVALID_TEXT_REPRESENTATION, "expected JSON array");
+            return key == null ? error : error.withHint("See " + place + ".");
         }
     }
 }

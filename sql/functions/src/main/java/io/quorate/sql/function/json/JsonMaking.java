@@ -71,8 +71,7 @@ public final class JsonMaking {
         return out.toString();
     }
 
-    private static String arrayText(
-            ToJson converter, Signature signature, @Nullable Object[] values) {
+    static String arrayText(ToJson converter, Signature signature, @Nullable Object[] values) {
         StringBuilder out = ToJson.bufferFor(values).append('[');
         for (int i = 0; i < values.length; i++) {
             out.append(i == 0 ? "" : ", ");
@@ -81,8 +80,7 @@ public final class JsonMaking {
         return out.append(']').toString();
     }
 
-    private static String objectText(
-            ToJson converter, Signature signature, @Nullable Object[] values) {
+    static String objectText(ToJson converter, Signature signature, @Nullable Object[] values) {
         checkEven(values, "json_build_object");
         StringBuilder out = ToJson.bufferFor(values).append('{');
         for (int i = 0; i < values.length; i += 2) {
@@ -99,7 +97,7 @@ public final class JsonMaking {
         return out.append('}').toString();
     }
 
-    private static Json object(ToJson converter, Signature signature, @Nullable Object[] values) {
+    static Json object(ToJson converter, Signature signature, @Nullable Object[] values) {
         checkEven(values, "jsonb_build_object");
         Map<String, Json> members = new LinkedHashMap<>();
         for (int i = 0; i < values.length; i += 2) {

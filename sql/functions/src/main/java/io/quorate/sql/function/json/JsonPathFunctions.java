@@ -117,7 +117,7 @@ public final class JsonPathFunctions {
     }
 
     /// By the rules of numeric.
-    private static BigDecimal compute(char operator, BigDecimal left, BigDecimal right) {
+    static BigDecimal compute(char operator, BigDecimal left, BigDecimal right) {
         Numeric a = Numeric.of(left);
         Numeric b = Numeric.of(right);
         Numeric result =

@@ -11,10 +11,12 @@ import io.quorate.sql.function.ResolvedWindow;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.SqlOperator;
+import io.quorate.sql.function.Volatility;
 import io.quorate.sql.function.WindowFunction;
 import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.function.collation.UnicodePatterns;
+import io.quorate.sql.function.json.SqlJsonFunction;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.function.resolve.Candidates.Candidate;
 import io.quorate.sql.type.CastContext;
@@ -44,8 +46,13 @@ public final class Functions {
     private final Map<Integer, Routine> byOid;
     private final Map<String, List<Routine>> byName;
     private final Operators operators;
+    private final List<SupportFunction> uncallable;
 
-    private Functions(Map<Integer, Routine> byOid, List<SqlOperator> operators) {
+    private Functions(
+            Map<Integer, Routine> byOid,
+            List<SqlOperator> operators,
+            List<SupportFunction> uncallable) {
+        this.uncallable = List.copyOf(uncallable);
         this.byOid = byOid;
         this.byName = new TreeMap<>();
         for (Routine routine : byOid.values()) {
@@ -71,7 +78,16 @@ public final class Functions {
         List<SqlOperator> operators = tables.operators(routines);
         routines.putAll(tables.aggregates());
         routines.putAll(tables.windows());
-        return new Functions(routines, operators);
+        List<SupportFunction> uncallable = new ArrayList<>();
+        for (SupportFunction support : Tables.supportFunctions()) {
+            SqlFunction function = support.callable();
+            if (function == null) {
+                uncallable.add(support);
+            } else {
+                routines.put(function.oid(), function);
+            }
+        }
+        return new Functions(routines, operators, uncallable);
     }
 
     /// By PostgreSQL's rules: the exact match, then casts, preferred types and the guess for
@@ -111,6 +127,11 @@ public final class Functions {
                             rules);
         }
         if (choice.best() == null) {
+            if (uncallable.stream().anyMatch(each -> each.name().equals(name))) {
+                throw new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "calling function " + name + " is not supported");
+            }
             throw noChoice(name, written, choice.ambiguous());
         }
         return resolved(choice.best(), written, rules);
@@ -144,6 +165,11 @@ public final class Functions {
     /// types do not say all of how it was called.
     public @Nullable ResolvedFunction bound(
             int oid, List<SqlType> argumentTypes, SqlType resultType) {
+        SqlJsonFunction json = SqlJsonFunction.byOid(oid);
+        if (json != null) {
+            // Only immutable calls are sent to other nodes.
+            return json.resolved(argumentTypes, resultType, Volatility.IMMUTABLE);
+        }
         CollationFunction hidden = CollationFunction.byOid(oid);
         Routine found =
                 hidden == null
@@ -161,7 +187,12 @@ public final class Functions {
                 : null;
     }
 
-    /// Every row of `pg_proc`.
+    /// The rows of `pg_proc` whose calls are refused with 0A000.
+    public List<SupportFunction> uncallable() {
+        return uncallable;
+    }
+
+    /// Every other row of `pg_proc`.
     public Collection<Routine> all() {
         return Collections.unmodifiableCollection(byOid.values());
     }

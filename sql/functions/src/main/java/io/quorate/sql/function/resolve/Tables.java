@@ -43,6 +43,7 @@ final class Tables {
         rows.addAll(rows("newer-functions.tsv"));
         rows.addAll(rows("enum-functions.tsv"));
         rows.addAll(rows("large-object-functions.tsv"));
+        rows.addAll(rows("monitoring-functions.tsv"));
         rows.addAll(rows("range-functions.tsv"));
         rows.addAll(rows("tsvector-functions.tsv"));
         rows.addAll(rows("text-analysis-functions.tsv"));
@@ -70,6 +71,10 @@ final class Tables {
         return functions;
     }
 
+    static List<SupportFunction> supportFunctions() {
+        return rows("support-functions.tsv").stream().map(SupportFunction::of).toList();
+    }
+
     /// `oid names defaults output`.
     private static Map<Integer, Parameters> parameters() {
         Map<Integer, Parameters> parameters = new LinkedHashMap<>();
@@ -94,6 +99,7 @@ final class Tables {
         rows.addAll(rows("ordered-set-aggregates.tsv"));
         rows.addAll(rows("newer-aggregates.tsv"));
         rows.addAll(rows("enum-aggregates.tsv"));
+        rows.addAll(rows("json-aggregates.tsv"));
         rows.addAll(rows("range-aggregates.tsv"));
         rows.addAll(rows("network-aggregates.tsv"));
         rows.addAll(rows("extension-aggregates.tsv"));

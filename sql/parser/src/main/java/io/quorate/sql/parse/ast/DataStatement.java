@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface DataStatement extends Statement {
     @Nullable With with();
 
+    Returning returning();
+
     /// The relation that it changes.
     default QualifiedName target() {
         return switch (this) {
@@ -28,12 +30,11 @@ public sealed interface DataStatement extends Statement {
             Overriding overriding,
             @Nullable Query source,
             @Nullable OnConflict onConflict,
-            List<Query.SelectItem> returning,
+            Returning returning,
             int position)
             implements DataStatement {
         public Insert {
             columns = List.copyOf(columns);
-            returning = List.copyOf(returning);
         }
 
         public Insert into(@Nullable Name newAlias, List<Target> newColumns) {
@@ -56,13 +57,12 @@ public sealed interface DataStatement extends Statement {
             List<Assignment> assignments,
             List<TableExpression> from,
             @Nullable Expression where,
-            List<Query.SelectItem> returning,
+            Returning returning,
             int position)
             implements DataStatement {
         public Update {
             assignments = List.copyOf(assignments);
             from = List.copyOf(from);
-            returning = List.copyOf(returning);
         }
     }
 
@@ -71,12 +71,11 @@ public sealed interface DataStatement extends Statement {
             TableExpression.TableReference table,
             List<TableExpression> using,
             @Nullable Expression where,
-            List<Query.SelectItem> returning,
+            Returning returning,
             int position)
             implements DataStatement {
         public Delete {
             using = List.copyOf(using);
-            returning = List.copyOf(returning);
         }
     }
 
@@ -86,12 +85,29 @@ public sealed interface DataStatement extends Statement {
             TableExpression source,
             Expression on,
             List<MergeWhen> branches,
-            List<Query.SelectItem> returning,
+            Returning returning,
             int position)
             implements DataStatement {
         public Merge {
             branches = List.copyOf(branches);
-            returning = List.copyOf(returning);
+        }
+    }
+
+    /// `RETURNING [WITH (OLD AS o, NEW AS n)] items`.
+    record Returning(
+            @Nullable Name oldAlias, @Nullable Name newAlias, List<Query.SelectItem> items) {
+        public static final Returning NONE = new Returning(null, null, List.of());
+
+        public Returning {
+            items = List.copyOf(items);
+        }
+
+        public boolean isEmpty() {
+            return items.isEmpty();
+        }
+
+        public Returning withItems(List<Query.SelectItem> newItems) {
+            return new Returning(oldAlias, newAlias, newItems);
         }
     }
 
@@ -157,9 +173,19 @@ public sealed interface DataStatement extends Statement {
         record Constraint(Name name, int position) implements ConflictTarget {}
     }
 
+    /// The rows that a WHEN of MERGE is for.
+    enum Match {
+        MATCHED,
+
+        /// Rows of the source without one of the target.
+        NOT_BY_TARGET,
+
+        /// Rows of the target without one of the source.
+        NOT_BY_SOURCE
+    }
+
     /// @param condition of AND; null unless written
-    record MergeWhen(
-            boolean matched, @Nullable Expression condition, MergeAction action, int position)
+    record MergeWhen(Match match, @Nullable Expression condition, MergeAction action, int position)
             implements Node {}
 
     sealed interface MergeAction extends Node {

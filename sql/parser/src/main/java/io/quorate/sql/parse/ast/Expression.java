@@ -181,5 +181,9 @@ public sealed interface Expression extends Node permits Expression.Atom, Conditi
         public static Argument positional(Expression value) {
             return new Argument(null, value, false, value.position());
         }
+
+        public boolean isPositional() {
+            return name == null && !variadic;
+        }
     }
 }

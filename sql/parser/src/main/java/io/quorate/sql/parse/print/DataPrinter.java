@@ -10,9 +10,9 @@ import io.quorate.sql.parse.ast.DataStatement.OnConflict;
 import io.quorate.sql.parse.ast.DataStatement.Overriding;
 import io.quorate.sql.parse.ast.DataStatement.Target;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableStatement.IndexElement;
 import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// INSERT, UPDATE, DELETE and MERGE.
@@ -82,7 +82,12 @@ final class DataPrinter {
     }
 
     private void mergeWhen(MergeWhen when) {
-        out.add(when.matched() ? " WHEN MATCHED" : " WHEN NOT MATCHED");
+        out.add(
+                switch (when.match()) {
+                    case MATCHED -> " WHEN MATCHED";
+                    case NOT_BY_TARGET -> " WHEN NOT MATCHED";
+                    case NOT_BY_SOURCE -> " WHEN NOT MATCHED BY SOURCE";
+                });
         out.clause("AND", when.condition()).add(" THEN ");
         switch (when.action()) {
             case MergeAction.DoNothing ignored -> out.add("DO NOTHING");
@@ -172,10 +177,18 @@ final class DataPrinter {
         out.queries.order(element.direction(), element.nulls());
     }
 
-    private void returning(List<Query.SelectItem> items) {
-        if (!items.isEmpty()) {
-            out.add(" RETURNING ");
-            out.queries.selectItems(items);
+    private void returning(DataStatement.Returning returning) {
+        if (returning.isEmpty()) {
+            return;
         }
+        StringJoiner aliases = new StringJoiner(", ", "WITH (", ") ").setEmptyValue("");
+        if (returning.oldAlias() != null) {
+            aliases.add("OLD AS " + Identifiers.quote(returning.oldAlias().text()));
+        }
+        if (returning.newAlias() != null) {
+            aliases.add("NEW AS " + Identifiers.quote(returning.newAlias().text()));
+        }
+        out.add(" RETURNING " + aliases);
+        out.queries.selectItems(returning.items());
     }
 }

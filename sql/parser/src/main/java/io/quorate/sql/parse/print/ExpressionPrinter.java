@@ -12,6 +12,7 @@ import io.quorate.sql.parse.ast.Window;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// Expressions, every operator in brackets.
 final class ExpressionPrinter {
@@ -201,10 +202,14 @@ final class ExpressionPrinter {
             out.add(" WITHIN GROUP (ORDER BY ");
             out.list(call.withinGroup(), out.queries::sortItem).add(")");
         }
-        if (call.filter() != null) {
-            out.add(" FILTER (WHERE ").expression(call.filter()).add(")");
+        filterAndWindow(call.filter(), call.over());
+    }
+
+    void filterAndWindow(@Nullable Expression filter, @Nullable Window over) {
+        if (filter != null) {
+            out.add(" FILTER (WHERE ").expression(filter).add(")");
         }
-        switch (call.over()) {
+        switch (over) {
             case null -> {}
             case Window.Named named -> out.add(" OVER ").name(named.name());
             case Window.Specification window -> {
@@ -375,6 +380,7 @@ final class ExpressionPrinter {
     private void compound(Compound compound) {
         switch (compound) {
             case Compound.Case branches -> branches(branches);
+            case Compound.Json json -> new JsonPrinter(out).print(json);
             case Compound.Coalesce coalesce -> function("COALESCE", coalesce.arguments());
             case Compound.Greatest greatest -> function("GREATEST", greatest.arguments());
             case Compound.Least least -> function("LEAST", least.arguments());

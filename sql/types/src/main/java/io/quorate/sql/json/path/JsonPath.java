@@ -81,6 +81,20 @@ public final class JsonPath {
         return run(target, variables, arithmetic, zone).exists(node, silent);
     }
 
+    /// Begins an evaluation, with the parameters of [#query].
+    public PathSearch search(
+            Json target,
+            Json variables,
+            Arithmetic arithmetic,
+            ParsedDateTime.@Nullable LocalZone zone) {
+        return new PathSearch(run(target, variables, arithmetic, zone), node);
+    }
+
+    /// False only if the path makes no dates or times.
+    public boolean usesDateTimes() {
+        return text.contains(".datetime(");
+    }
+
     /// False only if the path means the same under all character classes.
     public boolean usesClasses() {
         return usesClasses;

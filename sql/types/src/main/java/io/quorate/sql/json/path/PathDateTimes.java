@@ -28,7 +28,15 @@ final class PathDateTimes {
             throw invalid("jsonpath item method .datetime() can only be applied to a string");
         }
         ParsedDateTime value = template == null ? parseIso(text) : DateReader.exact(text, template);
-        Json result = new Json.Text(value.isoText());
+        return noted(new Json.Text(value.isoText()), value);
+    }
+
+    /// Makes this very string, which is in ISO format, a date or time.
+    void declare(Json.Text item) {
+        noted(item, parseIso(item.value()));
+    }
+
+    private Json noted(Json result, ParsedDateTime value) {
         if (values == null) {
             values = new IdentityHashMap<>();
         }

@@ -24,6 +24,21 @@ final class PathParser {
     /// Of `like_regex`, in the order in which they are printed.
     private static final String FLAGS = "ismxq";
 
+    /// The item methods of PostgreSQL 17.
+    private static final List<String> NEWER_METHODS =
+            List.of(
+                    "bigint",
+                    "boolean",
+                    "date",
+                    "decimal",
+                    "integer",
+                    "number",
+                    "string",
+                    "time",
+                    "time_tz",
+                    "timestamp",
+                    "timestamp_tz");
+
     private final PathTokens tokens;
     private final boolean checksPatterns;
     private int depth;
@@ -351,6 +366,11 @@ final class PathParser {
             }
             tokens.expectSymbol(")");
             return new Step.DateTime(template);
+        }
+        if (NEWER_METHODS.contains(name)) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "jsonpath item method ." + name + "() is not supported");
         }
         throw tokens.error();
     }

@@ -78,6 +78,10 @@ final class PathRun {
         }
     }
 
+    PathDateTimes dateTimes() {
+        return dateTimes;
+    }
+
     /// A suppressed error ends the search, and leaves the items before it.
     List<Json> query(PathNode node, boolean silent) {
         List<Json> found = new ArrayList<>();

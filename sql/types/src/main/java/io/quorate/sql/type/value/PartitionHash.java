@@ -63,40 +63,49 @@ public final class PartitionHash {
         for (int i = 0; i < values.length; i++) {
             Object value = values[i];
             if (value != null) {
-                hash ^= of(types.get(i).kind(), value) + COMBINER + (hash << 54) + (hash >>> 7);
+                hash ^=
+                        of(types.get(i).kind(), value, SEED)
+                                + COMBINER
+                                + (hash << 54)
+                                + (hash >>> 7);
             }
         }
         return hash;
     }
 
-    private static long of(TypeKind kind, Object value) {
+    /// The hash of one value of a [supported][#supports] type.
+    public static long of(TypeKind kind, Object value, long seed) {
         return switch (value) {
-            case Boolean truth -> ofInt(truth ? 1 : 0);
-            case Long number when kind == TypeKind.OID -> ofInt(number.intValue());
+            case Boolean truth -> ofInt(truth ? 1 : 0, seed);
+            case Long number when kind == TypeKind.OID -> ofInt(number.intValue(), seed);
             // Folded so that a value has the same hash in every integer type.
             case Long number ->
-                    ofInt(number.intValue() ^ (int) ((number < 0 ? ~number : number) >>> 32));
-            case Numeric number -> number.isFinite() ? ofDecimal(number.toBigDecimal()) : SEED;
+                    ofInt(number.intValue() ^ (int) ((number < 0 ? ~number : number) >>> 32), seed);
+            case Numeric number ->
+                    number.isFinite() ? ofDecimal(number.toBigDecimal(), seed) : seed;
             case Number number ->
                     number.doubleValue() == 0
-                            ? SEED
+                            ? seed
                             : ofBytes(
                                     buffer(Long.BYTES)
                                             .putLong(Double.doubleToLongBits(number.doubleValue()))
-                                            .array());
+                                            .array(),
+                                    seed);
             case String text when kind == TypeKind.CITEXT ->
-                    of(TypeKind.TEXT, StringTypes.foldCase(text));
+                    of(TypeKind.TEXT, StringTypes.foldCase(text), seed);
             case String text ->
                     ofBytes(
                             (kind == TypeKind.BPCHAR ? withoutPadding(text) : text)
-                                    .getBytes(StandardCharsets.UTF_8));
-            case ByteSlice bytes -> ofBytes(bytes.toByteArray());
+                                    .getBytes(StandardCharsets.UTF_8),
+                            seed);
+            case ByteSlice bytes -> ofBytes(bytes.toByteArray(), seed);
             case UUID id ->
                     ofBytes(
                             ByteBuffer.allocate(2 * Long.BYTES)
                                     .putLong(id.getMostSignificantBits())
                                     .putLong(id.getLeastSignificantBits())
-                                    .array());
+                                    .array(),
+                            seed);
             default -> throw Check.unreachable("a hash key has a supported type");
         };
     }
@@ -110,9 +119,9 @@ public final class PartitionHash {
     }
 
     /// Of the significant digits in base 10,000 and the weight of the first, without the sign.
-    private static long ofDecimal(BigDecimal number) {
+    private static long ofDecimal(BigDecimal number, long seed) {
         if (number.signum() == 0) {
-            return SEED - 1;
+            return seed - 1;
         }
         BigDecimal plain = number.abs().stripTrailingZeros();
         int fractionGroups = Math.ceilDiv(plain.scale(), GROUP_DIGITS);
@@ -128,19 +137,15 @@ public final class PartitionHash {
             bytes.putShort(
                     Short.parseShort(digits.substring(Math.max(0, end - GROUP_DIGITS), end)));
         }
-        return ofBytes(array) ^ (groups - fractionGroups - 1);
+        return ofBytes(array, seed) ^ (groups - fractionGroups - 1);
     }
 
-    private static long ofInt(int value) {
-        return ofBytes(buffer(Integer.BYTES).putInt(value).array());
+    private static long ofInt(int value, long seed) {
+        return ofBytes(buffer(Integer.BYTES).putInt(value).array(), seed);
     }
 
     private static ByteBuffer buffer(int bytes) {
         return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    private static long ofBytes(byte[] bytes) {
-        return ofBytes(bytes, SEED);
     }
 
     /// `hashtextextended`; the low half for the seed 0 is `hashtext`.

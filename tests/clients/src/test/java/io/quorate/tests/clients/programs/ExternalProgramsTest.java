@@ -129,6 +129,57 @@ class ExternalProgramsTest {
 
     @Test
     @LongTier
+    void postgresMeta() throws Exception {
+        AppDatabase database = AppDatabase.create(cluster, "meta");
+        copy(PROGRAMS.resolve("postgres-meta"));
+        installPackages(database);
+        assertThat(database.run(work, node(), "client.js")).endsWith("passed\n");
+    }
+
+    @Test
+    @LongTier
+    void pgTap() throws Exception {
+        String psql = Prerequisite.POSTGRES15.require().resolve("psql").toString();
+        assertThat(
+                        AppDatabase.create(cluster, "tap")
+                                .run(
+                                        PROGRAMS,
+                                        psql,
+                                        "-XAtq1",
+                                        "-vON_ERROR_STOP=1",
+                                        "-f",
+                                        Prerequisite.PGTAP.require().toString(),
+                                        "-f",
+                                        "pgtap.sql")
+                                .lines())
+                .filteredOn(line -> !line.startsWith("ok "))
+                .containsExactly(
+                        "1..40",
+                        "not ok 40 - must fail",
+                        "# Failed test 40: \"must fail\"",
+                        "#     Extra records:",
+                        "#         (2)",
+                        "# Looks like you failed 1 test of 40");
+    }
+
+    @Test
+    @LongTier
+    void pgActivity() throws Exception {
+        AppDatabase database = AppDatabase.create(cluster, "activity");
+        try (Connection admin = cluster.dataSource().getConnection()) {
+            Rows.execute(admin, "ALTER ROLE activity SUPERUSER");
+        }
+        assertThat(
+                        database.run(
+                                PROGRAMS,
+                                Prerequisite.PYTHON.require().toString(),
+                                "pg_activity_user.py",
+                                Prerequisite.PG_ACTIVITY.require().toString()))
+                .endsWith("passed\n");
+    }
+
+    @Test
+    @LongTier
     void spark() throws Exception {
         AppDatabase database = AppDatabase.create(cluster, "spark");
         copy(PROGRAMS.resolve("spark"));

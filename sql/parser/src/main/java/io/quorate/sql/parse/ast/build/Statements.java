@@ -102,7 +102,7 @@ public final class Statements {
                 DataStatement.Overriding.SYSTEM_VALUE,
                 source,
                 null,
-                List.of(),
+                DataStatement.Returning.NONE,
                 NO_POSITION);
     }
 
@@ -202,7 +202,8 @@ public final class Statements {
     /// `DELETE FROM table [WHERE condition]`.
     public static DataStatement delete(
             TableExpression.TableReference table, @Nullable Expression condition) {
-        return new DataStatement.Delete(null, table, List.of(), condition, List.of(), NO_POSITION);
+        return new DataStatement.Delete(
+                null, table, List.of(), condition, DataStatement.Returning.NONE, NO_POSITION);
     }
 
     private static Query limitOne(Query.Body body) {

@@ -1,46 +1,91 @@
 package io.quorate.sql.parse.ast.kind;
 
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// The constructors and query functions of SQL/JSON, which are not supported. As in PostgreSQL 15, their names are free for
-/// users' functions.
-public final class SqlJson {
-    private static final Set<String> NAMES =
-            Set.of(
-                    "json",
-                    "json_array",
-                    "json_arrayagg",
-                    "json_exists",
-                    "json_object",
-                    "json_objectagg",
-                    "json_query",
-                    "json_scalar",
-                    "json_serialize",
-                    "json_table",
-                    "json_value");
+/// The functions of SQL/JSON. As in PostgreSQL 15, their names are no keywords, and so are free for users' objects.
+public enum SqlJson {
+    JSON,
+    JSON_ARRAY,
+    JSON_ARRAYAGG,
+    JSON_EXISTS,
+    JSON_OBJECT,
+    JSON_OBJECTAGG,
+    JSON_QUERY,
+    JSON_SCALAR,
+    JSON_SERIALIZE,
+    JSON_TABLE,
+    JSON_VALUE;
 
-    private SqlJson() {}
+    private static final Map<String, SqlJson> BY_NAME =
+            Stream.of(values())
+                    .collect(Collectors.toUnmodifiableMap(SqlJson::sqlName, each -> each));
 
-    /// Replaces the error of a call that cannot be parsed or resolved, if it has one of those names.
-    public static QuorateException explain(
-            QuorateException error, List<String> name, int position) {
-        if (name.size() > 1
-                || !NAMES.contains(name.getFirst())
-                || (error.code() != ErrorCode.SYNTAX_ERROR
-                        && error.code() != ErrorCode.UNDEFINED_FUNCTION)) {
-            return error;
+    /// `FORMAT JSON [ENCODING …]`.
+    public enum Format {
+        NONE,
+        JSON,
+        UTF8,
+        UTF16,
+        UTF32
+    }
+
+    /// Whether JSON_QUERY puts its items into an array.
+    public enum Wrapper {
+        UNSPECIFIED,
+        WITHOUT,
+        CONDITIONAL,
+        UNCONDITIONAL
+    }
+
+    /// Whether JSON_QUERY keeps the quotes of a string.
+    public enum Quotes {
+        UNSPECIFIED,
+        KEEP,
+        OMIT
+    }
+
+    /// The result of ON EMPTY or ON ERROR.
+    public enum Behavior {
+        ERROR,
+        NULL,
+        TRUE,
+        FALSE,
+        UNKNOWN,
+        EMPTY_ARRAY,
+        EMPTY_OBJECT,
+        DEFAULT;
+
+        public String sql() {
+            return name().replace('_', ' ');
         }
-        return new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "SQL/JSON's "
-                                + name.getFirst().toUpperCase(Locale.ROOT)
-                                + " is not supported")
-                .withHint(
-                        "Use json_build_object, json_agg, jsonb_path_query, jsonb_to_recordset or a related function.")
-                .withPosition(position);
+    }
+
+    /// Null for the name of another function.
+    public static @Nullable SqlJson named(List<String> name) {
+        return name.size() == 1 || (name.size() == 2 && name.getFirst().equals("pg_catalog"))
+                ? BY_NAME.get(name.getLast())
+                : null;
+    }
+
+    public String sqlName() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /// Whether its inputs are keys and values in turn.
+    public boolean makesObject() {
+        return this == JSON_OBJECT || this == JSON_OBJECTAGG;
+    }
+
+    public boolean makesArray() {
+        return this == JSON_ARRAY || this == JSON_ARRAYAGG;
+    }
+
+    public boolean isAggregate() {
+        return this == JSON_ARRAYAGG || this == JSON_OBJECTAGG;
     }
 }
