@@ -1,5 +1,5 @@
 # Three nodes as three containers, with TLS: QUORATE_PASSWORD='…' docker compose up
-# Then: psql -h 127.0.0.1 -p 5433 -U quorate (docs/install.md shows how to verify the certificate)
+# Then: psql -h 127.0.0.1 -p 5433 -U quorate (docs/reference/operations/install.md shows how to verify the certificate)
 x-node: &node
   build: .
   pull_policy: build # never start an image of older sources

@@ -1,4 +1,4 @@
-# Three nodes with TLS, for Kubernetes 1.31 or later. docs/deployment.md shows how to make the image and the two secrets.
+# Three nodes with TLS, for Kubernetes 1.31 or later. docs/reference/operations/deployment.md shows how to make the image and the two secrets.
 # Empty volumes wait for their cluster. To make a new one, run once:
 #   kubectl exec quorate-1 -- quorate init
 apiVersion: v1
@@ -138,7 +138,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 3
           lifecycle:
-            # Holds the stop back while the cluster needs this node. docs/deployment.md shows how to override it.
+            # Holds the stop back while the cluster needs this node. docs/reference/operations/deployment.md shows how to override it.
             preStop:
               exec:
                 command:

@@ -145,7 +145,7 @@ public final class EngineDirectory {
                                     System.getProperty("os.arch"));
             throw new QuorateException(ErrorCode.IO_ERROR, message, e)
                     .withHint(
-                            "Build the tarball on this platform, or with -Dplatform (see docs/install.md).");
+                            "Build the tarball on this platform, or with -Dplatform (see docs/reference/operations/install.md).");
         }
         RocksDB.loadLibrary();
         BlockCompression.loadLibrary(directory);

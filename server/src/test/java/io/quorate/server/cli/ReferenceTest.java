@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// The pages under `docs/reference` are generated from the code. `-Dregenerate=true` rewrites them.
+/// Three pages of `docs/reference` are generated from the code. `-Dregenerate=true` rewrites them.
 class ReferenceTest {
     private static final Path PAGES = Path.of("../docs/reference");
     private static final Path METRIC_HELP =
@@ -43,7 +43,7 @@ class ReferenceTest {
 # Commands
 
 `quorate COMMAND --help` prints the same options, and `quorate --version` the release. The options of `start` and `node` can also
-come from [the environment or a file](../install.md#configuration).
+come from [the environment or a file](operations/install.md#configuration).
 
 | Command | Purpose |
 |---|---|
@@ -65,7 +65,7 @@ come from [the environment or a file](../install.md#configuration).
 """
 # Metrics
 
-Each node reports these at [`/metrics`](../monitoring.md#metrics), and its counters and gauges in `quorate_internal.metrics`.
+Each node reports these at [`/metrics`](monitoring/monitoring.md#metrics), and its counters and gauges in `quorate_internal.metrics`.
 A name that ends in `_total` is a counter, and a duration is a histogram.
 
 | Name | Meaning |
@@ -92,8 +92,8 @@ A name that ends in `_total` is a counter, and a duration is a histogram.
 """
 # Built-in types and functions
 
-They have the arguments and the meaning that PostgreSQL 15 gives them, with these [differences](../compatibility.md).
-The lists include the functions behind operators and casts, and those that need an [extension](../extensions.md).
+They have the arguments and the meaning that PostgreSQL 15 gives them, with these [differences](postgresql/compatibility.md).
+The lists include the functions behind operators and casts, and those that need an [extension](postgresql/extensions.md).
 """);
         page.append("\n## Types\n\n").append(list(types));
         page.append("\n## Aggregates\n\n").append(list(names(routines, AggregateFunction.class)));

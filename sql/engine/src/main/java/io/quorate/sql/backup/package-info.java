@@ -1,4 +1,4 @@
-/// The cluster's side of `quorate backup` and `quorate restore`; see `docs/backup.md`. Its own state lies under the key
+/// The cluster's side of `quorate backup` and `quorate restore`; see `docs/reference/recovery/backup.md`. Its own state lies under the key
 /// prefix `b`, which no backup contains.
 @NullMarked
 package io.quorate.sql.backup;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 @DefaultTier
 class AbsentFunctionsTest {
-    private static final String PAGE = "docs/absent-functions.md";
+    private static final String PAGE = "docs/reference/postgresql/absent-functions.md";
     private static final String CALLABLE =
 """
 SELECT DISTINCT proname FROM pg_proc p

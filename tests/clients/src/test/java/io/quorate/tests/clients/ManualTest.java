@@ -69,7 +69,7 @@ class ManualTest {
     @ParameterizedTest
     @CsvSource({"compatibility.md, 15", "postgresql-18.md, 18"})
     void missingFeaturesFailAsListed(String name, int version) throws Exception {
-        Path page = ROOT.resolve("docs").resolve(name);
+        Path page = ROOT.resolve("docs/reference/postgresql").resolve(name);
         String database = "missing" + version;
         try (Connection connection = cluster.connect()) {
             Rows.execute(
@@ -127,7 +127,7 @@ class ManualTest {
     @Test
     void theIndexesListEveryPage() throws IOException {
         List<Path> listed = new ArrayList<>();
-        for (String name : List.of("README.md", "docs/internals/README.md")) {
+        for (String name : List.of("README.md", "docs/README.md", "docs/internals/README.md")) {
             Path index = ROOT.resolve(name);
             for (MatchResult link : find(LINK, index)) {
                 listed.add(index.resolveSibling(link.group(1)).normalize());
@@ -148,8 +148,8 @@ class ManualTest {
         for (String file :
                 List.of(
                         "CHANGELOG.md",
-                        "docs/install.md",
-                        "docs/embedded.md",
+                        "docs/reference/operations/install.md",
+                        "docs/reference/applications/embedded.md",
                         "examples/junit/pom.xml")) {
             assertThat(ROOT.resolve(file)).content().contains(release);
         }

@@ -38,7 +38,8 @@ final class TarballIT {
 
     @Test
     void shipsItsLicenceAndManual() {
-        for (String file : List.of("LICENSE", "NOTICE", "README.md", "docs/install.md")) {
+        for (String file :
+                List.of("LICENSE", "NOTICE", "README.md", "docs/reference/operations/install.md")) {
             assertThat(installation.home.resolve(file)).isNotEmptyFile();
         }
     }

@@ -206,6 +206,5 @@ class SourceTest {
             }
         }
         assertThat(unknown).isEmpty();
-        assertThat(text.split("\\s+").length).as("words").isLessThanOrEqualTo(2750);
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Upgrades three node processes of an earlier [Release] one by one, as docs/upgrading.md describes. A [Workload]
+/// Upgrades three node processes of an earlier [Release] one by one, as docs/reference/operations/upgrading.md describes. A [Workload]
 /// writes throughout, and each mix of releases serves all of [Traffic]. A [SlotConsumer] streams throughout too.
 @LongTier(minutes = 15)
 final class RollingUpgradeTest {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Holds one tenant's operations on six nodes to the budgets of "Another node" in `docs/round-trips.md`.
+/// Holds one tenant's operations on six nodes to the budgets of "Another node" in `docs/reference/performance/round-trips.md`.
 ///
 /// In a statement `$1` is the tenant, `$2` a number that is new in each run, and `$3` the position in a batch. Statements that the client
 /// waits for are separated by `;`, and `50 x` repeats one in a pipeline with BEGIN.

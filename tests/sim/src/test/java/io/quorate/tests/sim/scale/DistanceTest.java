@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Counts the round trips of "Zones and distant sites" in `docs/round-trips.md`.
+/// Counts the round trips of "Zones and distant sites" in `docs/reference/performance/round-trips.md`.
 class DistanceTest {
     private static final Duration FAR = Duration.ofMillis(50);
 
