@@ -9,7 +9,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.inverted.opclass.VectorClasses;
-// row stores it.
 import io.quorate.sql.type.BitString;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.embedding.DenseVector;
@@ -17,6 +16,7 @@ import io.quorate.sql.type.embedding.Distance;
 import io.quorate.sql.type.encoding.ValueEncoding;
 
 /// The values of a vector index's entries and queue records: a version byte, then the vector as a
+/// row stores it.
 public final class VectorEntries {
     private static final int VERSION = 1;
 

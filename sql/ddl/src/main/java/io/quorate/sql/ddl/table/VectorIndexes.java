@@ -16,12 +16,12 @@ import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.TableStatement.CreateIndex;
 import io.quorate.sql.row.VectorEntries;
-// pgvector's limits.
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 
 /// What `USING hnsw` and `USING ivfflat` add to an index: its operator class and options, with
+/// pgvector's limits.
 final class VectorIndexes {
     private static final int DEFAULT_CONNECTIONS = 16;
     private static final int DEFAULT_CONSTRUCTION = 64;

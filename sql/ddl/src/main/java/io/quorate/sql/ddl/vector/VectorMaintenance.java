@@ -14,12 +14,12 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
-// table.
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.OwnTransactions;
 import java.util.List;
 
 /// Runs the steps of a [Rebalancer] for one index, each in a transaction of its own. It locks no
+/// table.
 public final class VectorMaintenance {
     private static final TransactionOptions OPTIONS =
             new TransactionOptions(

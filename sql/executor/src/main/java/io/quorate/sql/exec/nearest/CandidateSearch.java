@@ -7,15 +7,15 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.VectorEntries;
 import io.quorate.sql.row.VectorKeys;
-// deleted, or occur twice, so the
 import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the rows that are probably nearest to one vector. A candidate may have been changed or
-/// caller must read the rows.
+/// deleted, or occur twice, so the caller must read the rows.
 public final class CandidateSearch {
     /// Multiplies the candidates where scores only resemble the operator's distances.
     private static final int PROXY_OVERSAMPLING = 8;
@@ -23,18 +23,25 @@ public final class CandidateSearch {
     /// Partitions are probed until they hold so many postings for each candidate.
     private static final int POSTINGS_PER_CANDIDATE_MIN = 4;
 
+    private static final int CHANGED_BITS = 1 << 16;
+
     private final StoredIndex stored;
     private final VectorSpace space;
     private final VectorCache cache;
     private final SearchEffort effort;
+    private final float[] query;
     private final float[] rotatedQuery;
     private final List<Partition> nearestFirst;
 
     /// The best of the queued and the unassigned entries.
     private final Ranking unpartitioned = new Ranking(SearchEffort.CANDIDATES_MAX);
 
+    /// The hashed references of the rows whose postings may be outdated.
+    private final BitSet changed = new BitSet();
+
     /// @param isAll whether the index has no other rows
-    public record Candidates(List<ByteSlice> references, boolean isAll) {}
+    /// @param scoreMax the score of the worst candidate
+    public record Candidates(List<ByteSlice> references, boolean isAll, float scoreMax) {}
 
     /// Null if the search must be exact, or the query has no distance to the indexed vectors.
     public static @Nullable CandidateSearch start(
@@ -53,6 +60,7 @@ public final class CandidateSearch {
     private CandidateSearch(
             StoredIndex stored, float[] query, SearchEffort effort, VectorCache cache) {
         this.stored = stored;
+        this.query = query;
         this.effort = effort;
         this.cache = cache;
         space = stored.space();
@@ -65,7 +73,10 @@ public final class CandidateSearch {
                                 VectorKeys.referenceOf(entry.key()));
                     }
                 };
-        Directory directory = stored.readDirectory(cache.directory(stored.keys()), rank);
+        Consumer<KeyValue> markChanged =
+                record -> changed.set(bitOf(VectorKeys.referenceOf(record.key())));
+        Directory directory =
+                stored.readDirectory(cache.directory(stored.keys()), rank.andThen(markChanged));
         cache.offer(stored.keys(), directory);
         ByteSlice unassignedFrom = directory.head().unassignedFrom();
         if (unassignedFrom != null) {
@@ -107,6 +118,20 @@ public final class CandidateSearch {
                     block.rank(space, rotatedQuery, partition.centroid(), ranking);
                 });
         List<ByteSlice> references = ranking.references();
-        return new Candidates(references, references.size() < count);
+        return new Candidates(references, references.size() < count, ranking.limit());
+    }
+
+    /// Whether a row is a candidate only because of a vector that it no longer has.
+    ///
+    /// @param vector the row's present vector
+    public boolean isOutdated(Candidates found, ByteSlice reference, @Nullable Object vector) {
+        return changed.get(bitOf(reference))
+                && (vector == null
+                        || !space.contains(vector)
+                        || space.score(query, space.pointOf(vector)) > found.scoreMax());
+    }
+
+    private static int bitOf(ByteSlice reference) {
+        return Math.floorMod(reference.hashCode(), CHANGED_BITS);
     }
 }

@@ -4,12 +4,11 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.type.embedding.FloatKernels;
-// 15)`. The levels are stored as bit
-// estimate unbiased.
 import java.util.Arrays;
 
 /// A rotated vector, quantized to four bits a coordinate. A level `l` stands for `scale * (2l -
-/// planes, so that an inner product is a sum of bit counts. As in RaBitQ, the scale makes that
+/// 15)`. The levels are stored as bit planes, so that an inner product is a sum of bit counts. As
+/// in RaBitQ, the scale makes that estimate unbiased.
 ///
 /// @param norm the exact length of the vector
 /// @param planes four words for each 64 coordinates, the most significant plane first

@@ -9,11 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
-// algorithm. The result depends on the
 import java.util.stream.IntStream;
 
 /// Clusters points: bisects the largest cluster until there are enough, and then runs Lloyd's
-/// input alone.
+/// algorithm. The result depends on the input alone.
 final class KMeans {
     private static final int BISECTION_ROUNDS = 5;
     private static final int LLOYD_ROUNDS = 2;

@@ -20,6 +20,11 @@ final class Ranking {
         this.capacity = capacity;
     }
 
+    /// The worst score that is kept; infinite until the ranking is full.
+    float limit() {
+        return limit;
+    }
+
     boolean admits(float score) {
         return score < limit;
     }

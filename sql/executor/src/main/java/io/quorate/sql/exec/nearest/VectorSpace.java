@@ -2,7 +2,6 @@ package io.quorate.sql.exec.nearest;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.row.VectorEntries;
-// them as the operator does.
 import io.quorate.sql.type.BitString;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.embedding.DenseVector;
@@ -10,7 +9,7 @@ import io.quorate.sql.type.embedding.Distance;
 import io.quorate.sql.type.embedding.FloatKernels;
 
 /// Maps the values of an indexed column to points whose Euclidean distances or inner products rank
-/// For the L1 and Jaccard distances the ranking is only similar.
+/// them as the operator does. For the L1 and Jaccard distances the ranking is only similar.
 ///
 /// Stored centroids and postings depend on this mapping, so it must not change.
 final class VectorSpace {

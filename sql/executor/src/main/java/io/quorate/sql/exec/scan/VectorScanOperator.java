@@ -21,9 +21,6 @@ import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.VectorEntries;
-// vector.
-// too few are left, it searches
-// rows, which includes those
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.embedding.Distance;
@@ -31,15 +28,18 @@ import io.quorate.txn.api.Transaction.RowCursor;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Returns all rows of a table that pass a filter, in approximate order of their distance from a
+/// vector.
 ///
-/// It reads the rows of the index's candidates, and returns them by their exact distances. Whenever
-/// deeper. Once the index or the memory is exhausted, it scans the table and sorts the remaining
-/// without a distance.
+/// It reads the rows of the index's candidates, and returns them by their exact distances.
+/// Whenever too few are left, it searches deeper. Once the index or the memory is exhausted, it
+/// scans the table and sorts the remaining rows, which includes those without a distance.
 public final class VectorScanOperator implements Operator {
     /// The n-th row is returned once this many times n have passed the filter, so that exact distances can correct the estimates.
     private static final double RERANKED_PER_ROW = 1.5;
@@ -132,27 +132,32 @@ public final class VectorScanOperator implements Operator {
 
     /// Reads the rows of further candidates. Returns false if the table must be scanned instead.
     private boolean searchDeeper() {
-        CandidateSearch.Candidates found =
-                search == null || hasAllCandidates ? null : search.find(depth);
+        if (search == null || hasAllCandidates) {
+            return false;
+        }
+        CandidateSearch.Candidates found = search.find(depth);
         if (found == null || (found.isAll() && found.references().size() < expectedRows)) {
             return false;
         }
         depth *= DEPTH_GROWTH;
         hasAllCandidates = found.isAll();
+        Map<ByteSlice, ByteSlice> references = new TreeMap<>();
+        found.references().forEach(each -> references.put(node.table().rowKeyOf(each), each));
         KeyReader reader = new KeyReader(frame.context().statement());
-        reader.start(
-                found.references().stream()
-                        .map(node.table()::rowKeyOf)
-                        .filter(key -> !seen.contains(key))
-                        .distinct()
-                        .sorted()
-                        .toList());
+        reader.start(references.keySet().stream().filter(key -> !seen.contains(key)).toList());
         for (KeyValue stored = reader.next(); stored != null; stored = reader.next()) {
-            seen.add(stored.key());
-            @Nullable Object[] row = withDistance(stored);
+            @Nullable Object[] row = decoder.decode(stored);
             if (row != null) {
-                ranked.add(row);
+                Object vector = frame.evaluate(nearest.indexed(), row);
+                ByteSlice reference =
+                        Check.present(references.get(stored.key()), "it was asked for");
+                if (search.isOutdated(found, reference, vector)) {
+                    // A deeper search or the table scan finds the row in its new place.
+                    continue;
+                }
+                ranked.add(withDistance(row, vector));
             }
+            seen.add(stored.key());
             if (!memory.tryTake(
                     SEEN_KEY_BYTES
                             + (long) stored.key().length()
@@ -175,22 +180,16 @@ public final class VectorScanOperator implements Operator {
                 frame.context().statement().scan(Keys.ofIndex(table, table.primary()), false, 0)) {
             for (KeyValue stored = cursor.next(); stored != null; stored = cursor.next()) {
                 Cancellation.step();
-                @Nullable Object[] row = seen.remove(stored.key()) ? null : withDistance(stored);
+                @Nullable Object[] row = seen.remove(stored.key()) ? null : decoder.decode(stored);
                 if (row != null) {
-                    rows.add(row);
+                    rows.add(withDistance(row, frame.evaluate(nearest.indexed(), row)));
                 }
             }
         }
         return rows.sorted();
     }
 
-    /// Null if the filter rejects the row.
-    private @Nullable Object @Nullable [] withDistance(KeyValue stored) {
-        @Nullable Object[] row = decoder.decode(stored);
-        if (row == null) {
-            return null;
-        }
-        Object vector = frame.evaluate(nearest.indexed(), row);
+    private @Nullable Object[] withDistance(@Nullable Object[] row, @Nullable Object vector) {
         @Nullable Object[] extended = Arrays.copyOf(row, row.length + 1);
         extended[row.length] =
                 vector == null || query == null ? null : distance.between(vector, query);

@@ -12,14 +12,14 @@ import io.quorate.sql.optimize.physical.operator.Requirement;
 import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.SqlType;
-// a distance.
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
-/// Merges the branches of a UNION ALL, such as partitions, each of which is in approximate order of
+/// Merges the branches of a UNION ALL, such as partitions, each of which is in approximate order
+/// of a distance.
 public record ApproximateAppend(RelNode node, List<RelNode> branches) implements PhysicalOperator {
     @Override
     public List<RelNode> inputs() {
