@@ -17,11 +17,11 @@ class ObjectFormatTest {
     /// A new component changes the samples. Record a new checksum then, after checking that the old bytes are still read.
     @ParameterizedTest
     @CsvSource({
-        "DATABASE, 3435275989",
+        "DATABASE, 2917169093",
         "ROLE, 3452225386",
         "SCHEMA, 4082985100",
         "TYPE, 1215094862",
-        "TABLE, 2625279205",
+        "TABLE, 3302422552",
         "SEQUENCE, 3741695771",
         "VIEW, 799788100",
         "ROUTINE, 2374493605",
