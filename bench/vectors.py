@@ -51,6 +51,9 @@ def report():
         figures[measure][side].append(float(figure))
     print("| Measure | Quorate | PostgreSQL | Times as fast as PostgreSQL |\n|---|---|---|---|")
     for measure, sides in figures.items():
+        if "PostgreSQL" not in sides:
+            print(f"| {measure} | {sides['Quorate'][0]:.5g} | | |")
+            continue
         ours, theirs = (statistics.median(sides[side]) for side in ("Quorate", "PostgreSQL"))
         ratio = f"{ours / theirs:.2f}" if "per second" in measure else ""
         print(f"| {measure} | {ours:.5g} | {theirs:.5g} | {ratio} |")
@@ -75,10 +78,7 @@ class Side:
         self.session.execute("create extension vector")
         with self.session.transaction():
             self.create_table()
-            with self.session.cursor().copy("copy item from stdin (format binary)") as copy:
-                copy.set_types(["int4", "bytea"])
-                for n in range(ROWS):
-                    copy.write_row((n, VectorDumper(numpy.ndarray).dump(self.vectors[n])))
+            self.copy(range(ROWS))
         self.session.execute("vacuum analyze item")
 
     def exact(self):
@@ -126,10 +126,13 @@ class Side:
         self.session.execute(INDEX)
         self.note("Growth from empty, rows per second", self.insert_all(range(ROWS)))
         self.note("Default recall after growth from empty", self.index_recall(self.truth(0)))
+
+    def replace(self):
         for first in range(0, SPARE, 1000):
             end = min(first + 1000, SPARE)
             self.session.execute("delete from item where id >= %s and id < %s", (first, end))
-            self.insert_all(range(ROWS + first, ROWS + end))
+            self.copy(range(ROWS + first, ROWS + end))
+        self.session.execute("vacuum item")  # Quorate ranks queued rows exactly, which would raise its recall
         self.note("Default recall after replacing half", self.index_recall(self.truth(SPARE)))
 
     def connect(self):
@@ -141,6 +144,12 @@ class Side:
 
     def create_table(self):
         self.session.execute(f"create table item (id int primary key, embedding vector({self.vectors.shape[1]}))")
+
+    def copy(self, ids):
+        with self.session.cursor().copy("copy item from stdin (format binary)") as copy:
+            copy.set_types(["int4", "bytea"])
+            for n in ids:
+                copy.write_row((n, VectorDumper(numpy.ndarray).dump(self.vectors[n])))
 
     def note(self, measure, figure):
         with open(WORK / "results", "a") as results:

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Nearest-neighbour search by cosine distance: Quorate with three nodes, and pgvector's HNSW on PostgreSQL 18 with two
 # synchronous standbys, in turn. It measures exact searches, the index build, searches at the least hnsw.ef_search that gives
-# each side the wanted recall@10, and inserts. It also finds the recall at default settings: after the build, in an index
-# grown from empty, and after half of that one's rows were replaced.
+# each side the wanted recall@10, and inserts. It also finds the recall at default settings: after the build and, for Quorate,
+# in an index grown from empty, and after half of that one's rows were replaced.
 #
 #   bench/vectors.sh                           100,000 generated vectors of 384 dimensions, in overlapping clusters
 #   EMBEDDINGS=passages.npy bench/vectors.sh   real ones: a NumPy matrix of at least 1.5 * ROWS + QUERIES rows
@@ -36,7 +36,9 @@ for name in load exact build tune; do on_both "$name"; done
 for ((round = 1; round <= ROUNDS; round++)); do on_both search; done
 on_both warm_inserts
 for ((round = 1; round <= ROUNDS; round++)); do on_both insert; done
-if [ "${GROWTH:-yes}" = yes ]; then on_both grow; fi
+if [ "${GROWTH:-yes}" = yes ]; then
+  for name in grow replace; do alone Quorate step "$name" Quorate "$q_port"; done
+fi
 
 echo "$ROWS vectors from ${EMBEDDINGS:-generated clusters}, $(nproc) cores, nodes in $topology process(es)"
 echo
