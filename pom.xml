@@ -66,6 +66,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
+    <uplot.version>1.6.30</uplot.version>
     <jspecify.version>1.0.1</jspecify.version>
     <guava.version>33.8.0-jre</guava.version>
     <commons-lang3.version>3.22.0</commons-lang3.version>
@@ -163,6 +164,7 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${error-prone.version}</version></dependency>
       <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.55.1</version></dependency>
       <dependency><groupId>org.jooq</groupId><artifactId>joou-java-6</artifactId><version>0.9.5</version></dependency>

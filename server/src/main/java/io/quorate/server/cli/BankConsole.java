@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The console of the bank demo. The demo's own process serves it on loopback, so it outlives any node. It answers
@@ -74,10 +75,7 @@ final class BankConsole implements DemoNodes.Console {
             case "GET /api/session" -> Json.ok(Map.of("demo", true, "monitor", true));
             case "GET /api/bank" -> Json.ok(bank.state());
             case "POST /api/bank/outage" -> disrupt(request);
-            case "POST /api/bank/repair" -> {
-                bank.repair();
-                yield Json.ok(Map.of());
-            }
+            case "POST /api/bank/repair" -> repair(request);
             case "POST /api/bank/finish" -> {
                 bank.finish();
                 yield Json.ok(Map.of());
@@ -103,7 +101,7 @@ final class BankConsole implements DemoNodes.Console {
                         .filter(each -> each.name().equals(kind))
                         .findAny()
                         .orElse(null);
-        if (outage == null || !node.matches("[1-9]") || Integer.parseInt(node) > bank.nodeCount()) {
+        if (outage == null || !isNode(node)) {
             return Response.text(
                     400,
                     "send a JSON object with a node's number and a kind, one of "
@@ -111,7 +109,25 @@ final class BankConsole implements DemoNodes.Console {
         }
         return bank.disrupt(outage, Integer.parseInt(node))
                 ? Json.ok(Map.of())
-                : Response.text(409, "another outage is under way, or the run is over");
+                : Response.text(
+                        409, "this node or too many others have an outage, or the run is over");
+    }
+
+    /// Repairs the node that the request names, or all if it names none.
+    private Response repair(Request request) {
+        String node = Json.field(request, "node");
+        if (node == null) {
+            IntStream.rangeClosed(1, bank.nodeCount()).forEach(bank::repair);
+        } else if (isNode(node)) {
+            bank.repair(Integer.parseInt(node));
+        } else {
+            return Response.text(400, "node is a number from 1 to " + bank.nodeCount());
+        }
+        return Json.ok(Map.of());
+    }
+
+    private boolean isNode(String text) {
+        return text.matches("[1-9]") && Integer.parseInt(text) <= bank.nodeCount();
     }
 
     private Response forward(Request request) {

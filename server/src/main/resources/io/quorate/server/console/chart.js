@@ -1,68 +1,151 @@
-// A line chart of the last one to five minutes.
-import {h} from './dom.js';
+// Line charts over time, drawn by uPlot, which index.html loads.
+import {h, patch} from './dom.js';
+import {dateTime} from './parts.js';
 
-export const SECONDS_MAX = 300;
+const HEIGHT = 170;
+const DAY_SECONDS = 86400;
+const DRAG_PIXELS_MIN = 5;
+const dark = matchMedia('(prefers-color-scheme: dark)');
 
-// Points are {time, ...}, a second apart and oldest first. Series are {key, label, tone, filled}; a null value is a
-// gap. Bands are {from, to} in the points' time. A logarithmic axis runs over whole decades.
-export function chart(points, series, format, {bands = [], topMin = 2, logarithmic = false} = {}) {
-  const end = points.at(-1)?.time ?? 0;
-  const span = Math.min(SECONDS_MAX, Math.max(60, Math.ceil((end - (points[0]?.time ?? 0)) / 20) * 20));
-  const shown = points.filter(point => point.time >= end - span);
-  const values = shown.flatMap(point => series.map(({key}) => point[key] ?? 0));
-  const {ticks, share} = (logarithmic ? logarithmicAxis : linearAxis)(values, topMin);
-  const x = time => Math.max(0, 100 * (1 - (end - time) / span));
-  const y = value => 100 * (1 - share(value));
-
-  const lines = series.map(({key, tone, filled}) => {
-    const runs = unbroken(shown, key).map(run => run.map(point => [x(point.time), y(point[key])]));
-    const through = run => run.map(pair => pair.map(value => value.toFixed(2)).join(' ')).join('L');
-    return [
-      filled && h(`path.area.${tone}`, {d: runs.map(run => `M${through(run)}V100H${run[0][0]}Z`).join('')}),
-      h(`path.${tone}`, {d: runs.map(run => `M${through(run)}h0`).join('')}),
-    ];
-  });
-  const ago = seconds => seconds % 60 ? `${seconds} s ago` : `${seconds / 60} min ago`;
-  return h('div.chart',
-    h('div.y', ticks.map(value => h('span', format(value)))),
-    h('svg', {viewBox: '0 0 100 100', preserveAspectRatio: 'none', role: 'img',
-      'aria-label': `Chart of ${series.map(each => each.label).join(' and ')}`},
-      h('path.rule', {d: ticks.map(value => `M0 ${y(value).toFixed(2)}H100`).join('')}),
-      bands.map(({from, to}) =>
-        h('rect', {x: x(from), width: Math.max(0, x(Math.min(to, end)) - x(from)), height: 100})),
-      lines),
-    h('div.x', h('span', ago(span)), h('span', ago(span / 2)), h('span', 'now')));
+// Points are {time, ...}, oldest first, in seconds. Series are {key, label, tone, filled}. The options are:
+//
+//   since, until  the times at the edges
+//   step          the seconds between points; a missing point or a null value is a gap
+//   isElapsed     whether times count from the start of a run and not from 1970
+//   topMin        the least top of the value axis
+//   logarithmic   whether that axis is
+//   bands         [{from, to}] to shade
+//   marks         [{time, tone, title}]
+//   onSelect      called with the times between which the user has dragged
+export function chart(points, series, format, options) {
+  return Object.assign(h('time-chart'), {model: {points, series, format, step: 1, topMin: 2, bands: [], marks: [], ...options}});
 }
 
-export const legend = series => h('span.row', series.map(({label, tone}) => h('span', h(`span.dot.${tone}`), label)));
+// Keeps its plot when the page is refreshed, so that the cursor, a drag and hidden series stay.
+customElements.define('time-chart', class extends HTMLElement {
+  #model;
+  #plot;
+  #layout;
+  #overlay = h('div');
+  #resizes = new ResizeObserver(() => this.#plot?.setSize({width: this.clientWidth, height: HEIGHT}));
 
-function unbroken(points, key) {
-  const runs = [];
-  let previous = -Infinity;
-  for (const point of points.filter(each => each[key] != null)) {
-    if (point.time - previous > 1) runs.push([]);
-    runs.at(-1).push(point);
-    previous = point.time;
+  get model() {
+    return this.#model;
   }
-  return runs;
+
+  set model(model) {
+    this.#model = model;
+    if (this.isConnected) this.#draw();
+  }
+
+  connectedCallback() {
+    this.#draw();
+    this.#resizes.observe(this);
+  }
+
+  disconnectedCallback() {
+    this.#resizes.disconnect();
+    this.#plot?.destroy();
+    this.#plot = this.#layout = null;
+  }
+
+  #draw() {
+    const {series, logarithmic, isElapsed, onSelect} = this.#model;
+    const layout = JSON.stringify([series, logarithmic, isElapsed, onSelect != null, dark.matches]);
+    if (layout === this.#layout) {
+      this.#plot.setData(columns(this.#model));
+    } else {
+      this.#layout = layout;
+      this.#plot?.destroy();
+      this.#plot = new uPlot(this.#options(), columns(this.#model), this);
+      this.#plot.over.append(this.#overlay);
+      Object.assign(this.#plot.ctx.canvas, {role: 'img', ariaLabel: `Chart of ${series.map(each => each.label).join(', ')}`});
+    }
+    patch(this.#overlay, annotations(this.#model));
+  }
+
+  #options() {
+    const {series, logarithmic, isElapsed, onSelect} = this.#model;
+    const format = value => value == null ? '' : this.#model.format(value);
+    const elapsed = seconds => `${seconds} s`;
+    const axis = {stroke: color('muted'), font: '11.5px Inter, system-ui, sans-serif', ticks: {show: false}};
+    return {
+      width: this.clientWidth,
+      height: HEIGHT,
+      padding: [12, 20, 0, 0],
+      cursor: {y: false, drag: {x: onSelect != null, setScale: false}},
+      legend: {markers: {width: 0, fill: (_, index) => color(series[index - 1].tone)}},
+      scales: {
+        x: {time: !isElapsed, range: () => [this.#model.since, this.#model.until]},
+        y: {distr: logarithmic ? 3 : 1, range: () => valueRange(this.#model)},
+      },
+      axes: [
+        {...axis, size: 24, space: 76, grid: {show: false},
+          values: (_plot, times, _axis, _space, step) => times.map(time => isElapsed ? elapsed(time) : tick(time, step))},
+        {...axis, size: 62, grid: {stroke: color('muted', 0.18), width: 1}, values: (_, values) => values.map(format),
+          ...logarithmic && {splits: (_plot, _axis, low, high) => decades(low, high), filter: (_, values) => values}},
+      ],
+      series: [
+        {value: (_, time) => time == null ? '' : isElapsed ? elapsed(time) : dateTime(time)},
+        ...series.map(({label, tone, filled}) => ({
+          label, width: 1.75, stroke: color(tone), fill: filled ? color(tone, 0.1) : null, value: (_, value) => format(value),
+          points: {show: false, size: 5, fill: color(tone), filter: isolatedPoints},
+        })),
+      ],
+      hooks: {setSelect: [plot => this.#select(plot)]},
+    };
+  }
+
+  #select(plot) {
+    const {left, width} = plot.select;
+    plot.setSelect({width: 0, height: 0}, false);
+    if (width >= DRAG_PIXELS_MIN) this.#model.onSelect?.(plot.posToVal(left, 'x'), plot.posToVal(left + width, 'x'));
+  }
+});
+
+// The times, and then the values of each series.
+function columns({points, series, step, since, logarithmic}) {
+  const all = points.flatMap((point, i) => points[i + 1]?.time > point.time + step ? [point, {time: point.time + step}] : point);
+  if (all.length === 0) all.push({time: since});
+  const drawable = value => value == null || (logarithmic && value <= 0) ? null : value;
+  return [all.map(point => point.time), ...series.map(({key}) => all.map(point => drawable(point[key])))];
 }
 
-// An axis is {ticks, share}: evenly spaced labels from the top, and the height of a value from 0 to 1.
-function linearAxis(values, topMin) {
-  const top = roundUp(Math.max(topMin, ...values));
-  return {ticks: [top, top / 2, 0], share: value => value / top};
+// A point between two gaps has no line, so it gets a dot.
+function isolatedPoints(plot, index) {
+  const values = plot.data[index];
+  return [...values.keys()].filter(i => values[i] != null && values[i - 1] == null && values[i + 1] == null);
 }
 
-function logarithmicAxis(values, topMin) {
-  const high = Math.ceil(Math.log10(Math.max(topMin, ...values)));
-  const low = Math.min(high - 2, ...values.filter(value => value > 0).map(value => Math.floor(Math.log10(value))));
-  return {
-    ticks: Array.from({length: high - low + 1}, (_, i) => Number(`1e${high - i}`)),
-    share: value => Math.max(0, (Math.log10(value) - low) / (high - low)),
-  };
+function valueRange({points, series, topMin, logarithmic}) {
+  const values = points.flatMap(point => series.map(({key}) => point[key])).filter(value => value > 0);
+  const top = Math.max(topMin, ...values);
+  if (!logarithmic) return [0, 1.05 * top];
+  const high = Math.ceil(Math.log10(top));
+  return [10 ** Math.min(high - 2, Math.floor(Math.log10(Math.min(...values)))), 10 ** high];
 }
 
-function roundUp(value) {
-  const decade = 10 ** Math.floor(Math.log10(value));
-  return [1, 2, 4, 6, 8, 10].map(step => step * decade).find(top => top >= value) ?? value;
+const decades = (low, high) => Array.from({length: Math.round(Math.log10(high / low)) + 1}, (_, i) => low * 10 ** i);
+
+function tick(time, step) {
+  const date = new Date(1000 * time);
+  const isDay = step >= DAY_SECONDS || date.getHours() + date.getMinutes() + date.getSeconds() === 0;
+  return date.toLocaleString('en', isDay
+    ? {month: 'short', day: 'numeric'} : {timeStyle: step < 60 ? 'medium' : 'short', hourCycle: 'h23'});
+}
+
+function annotations({since, until, bands, marks}) {
+  const percent = time => 100 * Math.min(1, Math.max(0, (time - since) / (until - since)));
+  return [
+    bands.map(({from, to}) => h('div.chart-band', {style: `left: ${percent(from)}%; right: ${100 - percent(to)}%`})),
+    marks.map(({time, tone, title}) => h(`div.chart-mark.${tone}`, {style: `left: ${percent(time)}%`, title})),
+  ];
+}
+
+// A canvas knows no style sheets, so the color of a class is read from an element.
+function color(tone, opacity = 1) {
+  const sample = document.body.appendChild(h(`span.${tone}`));
+  const rgb = getComputedStyle(sample).color;
+  sample.remove();
+  return rgb.replace(')', `, ${opacity})`);
 }

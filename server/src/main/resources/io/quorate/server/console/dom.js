@@ -1,13 +1,9 @@
 // Builds and updates the page. A string always becomes a text node or an attribute value, never markup.
 
-const SVG_TAGS = new Set(['svg', 'path', 'rect']);
-
 // h('td.number.muted', {title: 'x'}, children...). The attributes are optional; false and null are left out.
 export function h(selector, ...children) {
   const [tag, ...classes] = selector.split('.');
-  const element = SVG_TAGS.has(tag)
-    ? document.createElementNS('http://www.w3.org/2000/svg', tag)
-    : document.createElement(tag);
+  const element = document.createElement(tag);
   if (classes.length) element.setAttribute('class', classes.join(' '));
   const isPresent = value => value != null && value !== false;
   if (children[0]?.constructor === Object) {
@@ -25,13 +21,15 @@ function setAttribute(element, name, value) {
   else element.setAttribute(name, value);
 }
 
-// Changes only what differs, so that focus, selection and scroll positions survive a refresh.
+// Changes only what differs, so that focus, selection and scroll positions survive a refresh. An element with a
+// `model` draws its own content.
 export function patch(parent, children) {
   const wanted = children.flat(Infinity).filter(Boolean);
   wanted.forEach((fresh, i) => {
     const old = parent.childNodes[i];
     if (!old) parent.append(fresh);
     else if (old.nodeName !== fresh.nodeName) old.replaceWith(fresh);
+    else if ('model' in fresh) old.model = fresh.model;
     else if (old.nodeType === Node.TEXT_NODE) {
       if (old.data !== fresh.data) old.data = fresh.data;
     } else {

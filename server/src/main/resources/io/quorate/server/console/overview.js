@@ -1,9 +1,10 @@
 import {get} from './api.js';
-import {chart, legend, SECONDS_MAX} from './chart.js';
+import {chart} from './chart.js';
 import {h} from './dom.js';
 import {linksCard} from './links.js';
 import {bytes, card, count, decimal, duration, nodeName, nodeState, sum, table, tiles} from './parts.js';
 
+const SECONDS_MAX = 300;
 const TONES = {HEALTHY: 'good', DEGRADED: 'warn', UNAVAILABLE: 'bad'};
 const THROUGHPUT = [
   {key: 'statements', label: 'statements', tone: 'accent', filled: true},
@@ -31,6 +32,8 @@ function render({node, health, nodes, links}) {
   const recent = points.slice(-5);
   const rate = key => recent.length ? sum(recent, point => point[key]) / recent.length : null;
   const busy = recent.findLast(point => point.statements > 0);
+  const until = points.at(-1)?.time ?? Date.now() / 1000;
+  const axis = {since: Math.max(until - SECONDS_MAX, Math.min(until - 60, points[0]?.time ?? until)), until};
   return [
     h(`section.card.banner.${TONES[health.level]}`, {role: 'status'},
       h('div', h('h1', health.headline), h('p', health.details.join(' '))),
@@ -45,8 +48,8 @@ function render({node, health, nodes, links}) {
       ['Unavailable regions', alarming('bad', sum(nodes, each => each.unavailable))],
     ]),
     h('div.grid.wide',
-      card('Throughput per second', legend(THROUGHPUT), chart(points, THROUGHPUT, count)),
-      card('Statement latency, logarithmic', legend(LATENCY), chart(points, LATENCY, duration, {topMin: 1e-3, logarithmic: true}))),
+      card('Throughput per second', null, chart(points, THROUGHPUT, count, axis)),
+      card('Statement latency, logarithmic', null, chart(points, LATENCY, duration, {...axis, topMin: 1e-3, logarithmic: true}))),
     card('Nodes', 'Replicas and leaders include the timestamp oracle', table([
       {title: 'Node', cell: each => nodeName(each.id)},
       {title: 'Status', cell: nodeState},

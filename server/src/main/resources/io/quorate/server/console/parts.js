@@ -4,7 +4,10 @@ import {h} from './dom.js';
 const NONE = '–';
 const whole = new Intl.NumberFormat('en', {maximumFractionDigits: 0});
 const rounded = new Intl.NumberFormat('en', {maximumSignificantDigits: 3});
+const calendar = new Intl.DateTimeFormat('en',
+  {month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23'});
 
+export const dateTime = seconds => calendar.format(1000 * seconds);
 export const count = value => value == null ? NONE : whole.format(value);
 export const decimal = value => value == null ? NONE : rounded.format(value);
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;

@@ -24,14 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class BrowserTest {
     private static final String MARKUP = "<img id=injected src=icon.svg>";
     private static final String LINK = "//span[@title='From node %d to node %d']";
-    private static final String REPEAT_PARTITION =
-            """
-            window.partitions = setInterval(async () => {
-              const {default: bank} = await import('/bank.js');
-              // It is refused while an outage lasts.
-              await Promise.allSettled([bank.actions.disrupt('PARTITION 3')]);
-            }, 500)
-            """;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -145,17 +137,12 @@ final class BrowserTest {
             browser.open(url.substring(url.indexOf("http://")));
             browser.await("The 16 accounts hold 16,000");
 
-            browser.click("//button[@aria-label='Kill node 1']");
-            browser.await("killed");
-            browser.click("//button[@aria-label='Pause node 2' and not(@disabled)]");
-            browser.await("paused");
+            browser.find("//p[@class='leaders']/strong[starts-with(., 'Leads')]");
+            losesAndRegainsTheMajority(browser);
             browser.click("//button[@aria-label='Partition node 3' and not(@disabled)]");
             browser.await("partitioned");
             browser.click("//a[.='Overview']");
-            // A partition heals by itself, on a busy machine before the page has shown it.
-            browser.evaluate(REPEAT_PARTITION);
             browser.await("Node 3 is not answering");
-            browser.evaluate("clearInterval(window.partitions)");
             browser.screenshot("overview");
             browser.await("The cluster is healthy");
 
@@ -171,6 +158,19 @@ final class BrowserTest {
         } finally {
             demo.cancel(true);
         }
+    }
+
+    private static void losesAndRegainsTheMajority(Browser browser) throws Exception {
+        browser.click("//button[@aria-label='Kill node 1']");
+        browser.await("killed");
+        browser.click("//button[@aria-label='Pause node 2' and not(@disabled)]");
+        browser.await("The majority is lost");
+        browser.find("//button[@aria-label='Kill node 3' and @disabled]");
+        browser.find("//section[.//h2[.='Node 2']]/p[.='Node 3 does not hear from it']");
+        browser.screenshot("lost-majority");
+        browser.click("//button[@aria-label='Repair node 2']");
+        browser.find("//button[@aria-label='Kill node 2' and not(@disabled)]");
+        browser.find("//button[@aria-label='Kill node 1' and not(@disabled)]");
     }
 
     private static void showsEachPartialFailure(Browser browser) throws Exception {

@@ -145,7 +145,10 @@ final class SiteTest {
             Reply file = get(path);
             assertThat(file.status()).as(path).isEqualTo(200);
             assertThat(file.head()).contains("default-src 'none'", "trusted-types 'none'");
-            assertThat(file.body().replace("http://www.w3.org/2000/svg", ""))
+            assertThat(
+                            file.body()
+                                    .replace("http://www.w3.org/2000/svg", "")
+                                    .replace("/*! https://github.com/leeoniya/uPlot", ""))
                     .doesNotContain("http://", "https://", "innerHTML");
             compressedBytes += get(path, "Accept-Encoding: gzip").body().length();
             REFERENCE
@@ -155,7 +158,7 @@ final class SiteTest {
                     .filter(files::add)
                     .forEach(open::add);
         }
-        assertThat(files).contains("style.css", "chart.js", "bank.js");
+        assertThat(files).contains("style.css", "chart.js", "bank.js", "uplot.js", "lanes.js");
         assertThat(get("/app.js", "Accept-Encoding: gzip").head())
                 .contains("content-encoding: gzip");
         assertThat(compressedBytes).isLessThan(100 << 10);

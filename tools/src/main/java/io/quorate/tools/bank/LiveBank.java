@@ -3,20 +3,24 @@ package io.quorate.tools.bank;
 import io.quorate.tools.bank.BankConfig.Outage;
 import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /// A running bank as the console shows and disrupts it. For any thread.
 public final class LiveBank {
     private static final int SAMPLES_MAX = 300;
 
+    /// @param outagesMax how many may be under way at once
     /// @param total the last that an audit found
     /// @param wrongTotals how many audits found another than the opening total
     /// @param samples oldest first
     /// @param outages oldest first
     public record State(
             int nodes,
+            int outagesMax,
             int accounts,
             long openingTotal,
             long total,
@@ -66,6 +70,7 @@ public final class LiveBank {
     public synchronized State state() {
         return new State(
                 nodeCount(),
+                faults.concurrentMax(),
                 bank.accounts(),
                 bank.total(),
                 auditor.lastTotal(),
@@ -84,16 +89,16 @@ public final class LiveBank {
         return nodes.urls().size();
     }
 
-    /// Begins an outage, from which the node recovers by itself. False while another is under way.
+    /// Begins an outage, from which the node recovers by itself. False if it has one, or too many others do.
     ///
     /// @param node counted from 1
     public boolean disrupt(Outage outage, int node) {
-        return !clock.isOver() && faults.outages().begin(outage, node);
+        return faults.disrupt(outage, node);
     }
 
-    /// Ends the current outage early, if there is one.
-    public void repair() {
-        faults.repair();
+    /// Ends a node's outage early, if it has one.
+    public void repair(int node) {
+        faults.repair(node);
     }
 
     /// Ends the run early. The books are checked as usual.
@@ -103,9 +108,14 @@ public final class LiveBank {
 
     /// The HTTP port of a node that has no outage.
     public int liveHttpPort() {
-        OutageLog.Entry current = faults.outages().current();
-        // A partial partition also affects the node after the victim, so take the one before it.
-        return nodes.httpPort(current == null ? 0 : Math.floorMod(current.node() - 2, nodeCount()));
+        OutageLog outages = faults.outages();
+        // A partial partition also affects the node after the victim, so that one is the second
+        // choice.
+        Comparator<Integer> byHarm =
+                Comparator.<Integer, Boolean>comparing(outages::affects)
+                        .thenComparing(node -> outages.affects(node == 1 ? nodeCount() : node - 1));
+        return nodes.httpPort(
+                IntStream.rangeClosed(1, nodeCount()).boxed().min(byHarm).orElseThrow() - 1);
     }
 
     /// Takes a sample each second until the run is over.

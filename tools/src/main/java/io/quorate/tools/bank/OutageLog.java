@@ -1,12 +1,12 @@
 package io.quorate.tools.bank;
 
 import io.quorate.tools.bank.BankConfig.Outage;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The latest outages of a run, of which at most one is under way. For any thread.
+/// The latest outages of a run. A node has at most one under way. For any thread.
 public final class OutageLog {
     private static final int ENTRIES_MAX = 50;
 
@@ -23,7 +23,7 @@ public final class OutageLog {
             @Nullable Double recovered) {}
 
     private final long startNanos = System.nanoTime();
-    private final Deque<Entry> entries = new ArrayDeque<>();
+    private final List<Entry> entries = new ArrayList<>();
 
     OutageLog() {}
 
@@ -31,34 +31,49 @@ public final class OutageLog {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    /// False if one is under way.
-    synchronized boolean begin(Outage kind, int node) {
-        if (current() != null) {
+    /// False if the node has an outage, or `concurrentMax` are under way.
+    synchronized boolean begin(Outage kind, int node, int concurrentMax) {
+        if (affects(node) || current().size() >= concurrentMax) {
             return false;
         }
-        entries.addLast(new Entry(kind, node, seconds(), null, null));
-        if (entries.size() > ENTRIES_MAX) {
+        entries.add(new Entry(kind, node, seconds(), null, null));
+        if (entries.size() > ENTRIES_MAX && entries.getFirst().recovered() != null) {
             entries.removeFirst();
         }
         return true;
     }
 
-    synchronized void end() {
-        Entry last = entries.removeLast();
-        entries.addLast(new Entry(last.kind(), last.node(), last.began(), seconds(), null));
+    synchronized void end(int node) {
+        update(node, open -> new Entry(open.kind(), node, open.began(), seconds(), null));
     }
 
-    synchronized void recover() {
-        Entry last = entries.removeLast();
-        entries.addLast(new Entry(last.kind(), last.node(), last.began(), last.ended(), seconds()));
+    synchronized void recover(int node) {
+        update(node, open -> new Entry(open.kind(), node, open.began(), open.ended(), seconds()));
     }
 
-    synchronized @Nullable Entry current() {
-        Entry last = entries.peekLast();
-        return last == null || last.recovered() != null ? null : last;
+    /// The outages whose nodes have not caught up yet.
+    synchronized List<Entry> current() {
+        return entries.stream().filter(entry -> entry.recovered() == null).toList();
+    }
+
+    boolean affects(int node) {
+        return current().stream().anyMatch(entry -> entry.node() == node);
+    }
+
+    /// Whether no other node has had an outage since that time.
+    synchronized boolean wasAlone(int node, double since) {
+        return entries.stream()
+                .filter(entry -> entry.node() != node)
+                .map(Entry::recovered)
+                .allMatch(recovered -> recovered != null && recovered <= since);
     }
 
     synchronized List<Entry> entries() {
         return List.copyOf(entries);
+    }
+
+    private void update(int node, UnaryOperator<Entry> change) {
+        entries.replaceAll(entry ->
+                entry.node() == node && entry.recovered() == null ? change.apply(entry) : entry);
     }
 }
