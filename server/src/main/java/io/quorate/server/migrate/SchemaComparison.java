@@ -47,6 +47,10 @@ final class SchemaComparison {
             Pattern.compile(
                     "('[^']*+')(?:::(?:text|character varying)(?=[,\\]]))?|\\((\\d++)\\)::(?:bigint|numeric)(?=[,\\]])");
 
+    /// The name of a NOT NULL constraint, which a dump has if it is not the default.
+    private static final Pattern NOT_NULL_NAME =
+            Pattern.compile(" CONSTRAINT %s(?= NOT NULL\\b)".formatted(Dump.NAME));
+
     /// A setting of the database, other than the one by which operators stop its writers.
     private static final Pattern SETTING =
             Pattern.compile(
@@ -173,6 +177,13 @@ final class SchemaComparison {
         Set<String> missing = new LinkedHashSet<>(expected);
         missing.removeAll(extra);
         extra.removeAll(expected);
+        if (!PresentedVersion.namesNotNulls(move.from())) {
+            // The target made up its names, and keeps them when a table or column is renamed.
+            Set<String> common = withoutNotNullNames(missing);
+            common.retainAll(withoutNotNullNames(extra));
+            missing.removeIf(statement -> common.contains(withoutNotNullNames(statement)));
+            extra.removeIf(statement -> common.contains(withoutNotNullNames(statement)));
+        }
         if (move.isFinished()) {
             // The reverse stream has set these.
             extra.removeIf(statement -> statement.endsWith(" REPLICA IDENTITY FULL"));
@@ -253,6 +264,18 @@ final class SchemaComparison {
                         IN_LIST.matcher(statement).replaceAll(SchemaComparison::withoutCasts))
                 .map(statement -> OPTIONS.matcher(statement).replaceAll(""))
                 .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    private static Set<String> withoutNotNullNames(Set<String> statements) {
+        return statements.stream()
+                .map(SchemaComparison::withoutNotNullNames)
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    private static String withoutNotNullNames(String statement) {
+        return statement.matches("(?s)CREATE (?:UNLOGGED )?TABLE .*")
+                ? NOT_NULL_NAME.matcher(statement).replaceAll("")
+                : statement;
     }
 
     private static String withoutCasts(MatchResult list) {

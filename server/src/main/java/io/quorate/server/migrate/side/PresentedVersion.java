@@ -34,6 +34,11 @@ public final class PresentedVersion {
         return DEFAULT;
     }
 
+    /// Whether the NOT NULL constraints of a server have names.
+    public static boolean namesNotNulls(SqlClient client) throws SQLException {
+        return of(client) >= NEWER;
+    }
+
     /// That of the target database, which exists.
     public static int of(Target target) throws SQLException {
         try (SqlClient client = target.connect(target.database())) {

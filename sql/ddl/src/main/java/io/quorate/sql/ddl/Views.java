@@ -28,6 +28,7 @@ import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE [OR REPLACE] VIEW and ALTER VIEW.
@@ -226,7 +227,8 @@ final class Views {
             }
             TypeKind kind = output.type().kind();
             if (output.type().sameTypeAs(SqlType.RECORD)
-                    || output.type().sameTypeAs(SqlType.CSTRING)
+                    || Objects.requireNonNullElse(output.type().element(), output.type())
+                            .sameTypeAs(SqlType.CSTRING)
                     || kind == TypeKind.PSEUDO) {
                 throw new QuorateException(
                         ErrorCode.INVALID_TABLE_DEFINITION,

@@ -88,6 +88,29 @@ class WholeFamiliesTest {
         checkCalls(added);
     }
 
+    @Test
+    @LongTier
+    void everyFunctionAndRelationThatPostgres18AddedResolvesOrIsRefused() throws Exception {
+        List<String> added = new ArrayList<>(usesIn(18));
+        added.removeAll(Set.copyOf(usesIn(15)));
+        assertThat(added).hasSizeGreaterThan(100);
+        Statements.run(session, "ALTER DATABASE quorate POSTGRES_VERSION 18");
+        checkCalls(added);
+    }
+
+    private static List<String> usesIn(int major) throws Exception {
+        try (PostgresServer server = PostgresServer.start(major);
+                PostgresConnection postgres = server.connect()) {
+            return rows(
+                    postgres.transcribe(
+                            CALLS
+                                    + """
+                                    WHERE 'internal'::regtype <> ALL (proargtypes) AND proname !~ '^(binary_upgrade|hashcid)'
+                                    UNION SELECT 'SELECT 1 FROM ' || oid::regclass FROM pg_class WHERE relkind IN ('r', 'v')
+                                    """));
+        }
+    }
+
     private void checkCalls(List<String> calls) {
         assertThat(
                         calls.stream()

@@ -1,5 +1,6 @@
 package io.quorate.sql.parse;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Option;
@@ -289,6 +290,13 @@ final class UtilityStatements {
         boolean concurrently =
                 tokens.accept("concurrently")
                         || options.stream().anyMatch(UtilityStatements::isConcurrently);
+        if (List.of("database", "system").contains(kind)
+                && (tokens.at(";") || tokens.at(TokenKind.END))) {
+            throw Tokens.refusal(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "REINDEX without the database's name is not supported",
+                    tokens.position());
+        }
         QualifiedName name = grammar.names.qualified();
         return new UtilityStatement.Rebuild("reindex " + kind, concurrently, name, position);
     }
@@ -379,7 +387,7 @@ final class UtilityStatements {
             word = "not_null";
         }
         Option.Value columns;
-        if (word.equals("quote") && tokens.accept("*")) {
+        if (tokens.accept("*")) {
             columns = new Option.Value.Star();
         } else {
             columns =
@@ -407,10 +415,16 @@ final class UtilityStatements {
     }
 
     private List<VacuumTarget> vacuumTargets() {
-        if (!tokens.peek().isColumnName()) {
+        if (!tokens.peek().isColumnName() && !tokens.at("only")) {
             return List.of();
         }
         return grammar.names.commaList(() -> {
+            if (tokens.at("only")) {
+                throw Tokens.refusal(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "ONLY in VACUUM or ANALYZE is not supported",
+                        tokens.position());
+            }
             QualifiedName table = grammar.names.qualified();
             return new VacuumTarget(
                     table, grammar.names.optionalBracketedNames(), table.position());

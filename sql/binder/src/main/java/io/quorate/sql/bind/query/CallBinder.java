@@ -2,6 +2,7 @@ package io.quorate.sql.bind.query;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
@@ -27,6 +28,7 @@ import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.dialect.MissingFeatures;
 import io.quorate.sql.function.Parameters;
 import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.ResolvedFunction;
@@ -204,19 +206,7 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller, 
         int position = call.position();
         requireBuiltInSchema(call, written);
         requireExtension(call, written);
-        ResolvedRoutine routine =
-                coercer.resolved(
-                        written.types(),
-                        types ->
-                                expressions
-                                        .binding()
-                                        .functions()
-                                        .resolve(
-                                                call.name().last(),
-                                                new WrittenArguments(
-                                                        types, written.names(), written.variadic()),
-                                                coercer.rules()),
-                        position);
+        ResolvedRoutine routine = resolveBuiltIn(call, written);
         List<Expr> coerced =
                 routine instanceof ResolvedRoutine.TypeConversion
                         ? arguments
@@ -241,6 +231,38 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller, 
                             .declareResult(call, called, values, arguments, coerced);
         }
         return resolved(call, routine, coerced);
+    }
+
+    private ResolvedRoutine resolveBuiltIn(Expression.FunctionCall call, WrittenArguments written) {
+        Binding binding = expressions.binding();
+        String name = call.name().last();
+        try {
+            return coercer.resolved(
+                    written.types(),
+                    types ->
+                            binding.functions()
+                                    .resolve(
+                                            name,
+                                            new WrittenArguments(
+                                                    types, written.names(), written.variadic()),
+                                            coercer.rules()),
+                    call.position());
+        } catch (QuorateException error) {
+            if (error.code() == ErrorCode.UNDEFINED_FUNCTION) {
+                List<SqlType> types =
+                        written.types().stream()
+                                .map(type -> type.hasKnownFields() ? SqlType.RECORD : type)
+                                .toList();
+                MissingFeatures.FUNCTION.refuse(
+                        name
+                                + "("
+                                + new WrittenArguments(types, written.names(), false).describe()
+                                + ")",
+                        binding.context().schema().postgresVersion(),
+                        call.position());
+            }
+            throw error;
+        }
     }
 
     @Override

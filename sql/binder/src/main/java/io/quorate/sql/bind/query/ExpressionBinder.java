@@ -21,6 +21,7 @@ import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.dialect.MissingFeatures;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.function.SqlOperator;
@@ -457,6 +458,8 @@ public final class ExpressionBinder {
 
     private QuorateException undefined(List<String> parts, int position) {
         if (parts.size() == 1) {
+            MissingFeatures.VALUE_FUNCTION.refuse(
+                    parts.getFirst(), binding.context().schema().postgresVersion(), position);
             return Errors.error(
                     ErrorCode.UNDEFINED_COLUMN,
                     "column \"" + parts.getFirst() + "\" does not exist",

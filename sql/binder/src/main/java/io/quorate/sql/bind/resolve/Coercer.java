@@ -8,6 +8,7 @@ import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.catalog.CastDescriptor;
+import io.quorate.sql.catalog.dialect.MissingFeatures;
 import io.quorate.sql.function.resolve.CommonType;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
@@ -66,10 +67,10 @@ public final class Coercer {
     public Expr to(Expr expr, SqlType type, CastContext context, int position) {
         Expr coerced = toOrNull(expr, type, context, position);
         if (coerced == null) {
-            throw Errors.error(
-                    ErrorCode.CANNOT_COERCE,
-                    "cannot cast type " + expr.type().format() + " to " + type.format(),
-                    position);
+            String types = expr.type().format() + " to " + type.format();
+            MissingFeatures.CAST.refuse(
+                    types, binding.context().schema().postgresVersion(), position);
+            throw Errors.error(ErrorCode.CANNOT_COERCE, "cannot cast type " + types, position);
         }
         return coerced;
     }

@@ -9,6 +9,15 @@ public enum Difference {
     /// GRANT of a role records whether the member inherits, and `pg_dumpall` reads the options and grantors of memberships.
     MEMBERSHIP_OPTIONS(16),
 
+    /// What PostgreSQL added after 15 and Quorate lacks, such as the [MissingFeatures], fails with 0A000.
+    NEWER_FEATURES(16),
+
+    /// `pg_stat_statements` also has the columns of later releases, which exporters choose by the server's version.
+    NEWER_STATEMENT_COLUMNS(17),
+
+    /// The names of SQL/JSON are keywords for the reader of a dump, so parameters with those names are quoted.
+    JSON_KEYWORDS(17),
+
     /// `pg_subscription.substream` is a letter instead of a boolean.
     STREAMING_MODE_LETTER(16),
 

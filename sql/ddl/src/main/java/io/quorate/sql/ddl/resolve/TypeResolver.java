@@ -15,6 +15,7 @@ import io.quorate.sql.type.TypeNames;
 import io.quorate.sql.type.Typmods;
 import io.quorate.sql.type.numeric.NumberText;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The type of a column as it was written.
@@ -78,7 +79,7 @@ public final class TypeResolver {
                                     + "\" does not exist")
                     .withPosition(written.position());
         }
-        if (type.sameTypeAs(SqlType.CSTRING)) {
+        if (Objects.requireNonNullElse(type.element(), type).sameTypeAs(SqlType.CSTRING)) {
             throw new QuorateException(
                             ErrorCode.INVALID_TABLE_DEFINITION,
                             "pseudo-type cstring cannot be used here")

@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
@@ -85,7 +86,9 @@ public final class ConstraintChanges {
         TableDescriptor target = ForeignKeys.referenced(written, found, changes.known(), session);
         if (written.notValid() && found.hasPartitionKey()) {
             throw new QuorateException(
-                            ErrorCode.WRONG_OBJECT_TYPE,
+                            changes.known().has(Difference.NEWER_FEATURES)
+                                    ? ErrorCode.FEATURE_NOT_SUPPORTED
+                                    : ErrorCode.WRONG_OBJECT_TYPE,
                             "cannot add NOT VALID foreign key on partitioned table \""
                                     + found.name()
                                     + "\" referencing relation \""

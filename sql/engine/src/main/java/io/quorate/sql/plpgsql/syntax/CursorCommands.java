@@ -85,7 +85,7 @@ final class CursorCommands {
         List<Command.Declaration> arguments = new ArrayList<>();
         while (arguments.size() < parameters.size()) {
             Slot parameter =
-                    source.peek(1).is(":=")
+                    source.peek(1).is(":=") || source.peek(1).is("=>")
                             ? named(shown, parameters)
                             : parameters.get(arguments.size());
             if (arguments.stream().anyMatch(each -> each.slot().index() == parameter.index())) {
@@ -109,7 +109,7 @@ final class CursorCommands {
 
     private Slot named(String shown, List<Slot> parameters) {
         String name = source.name();
-        source.expect(":=");
+        source.next();
         return parameters.stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()

@@ -129,10 +129,16 @@ final class Declarations {
         }
         source.dottedName();
         source.expect("%");
-        if (source.accept("rowtype")) {
+        boolean isRow = source.accept("rowtype");
+        if (!isRow) {
+            source.expect("type");
+        }
+        for (String word : List.of("[", "array")) {
+            source.refuseAt(word, "an array of %TYPE or %ROWTYPE");
+        }
+        if (isRow) {
             return new Slot.OfRow(new QualifiedName(name, 0));
         }
-        source.expect("type");
         Names.Found variable = source.names().find(name);
         if (variable != null && variable.field() == null) {
             return variable.slot().type();

@@ -204,6 +204,7 @@ final class SimpleCommands {
             if (!source.acceptAssignment()) {
                 throw source.error("syntax error");
             }
+            source.refuseAt("pg_routine_oid", "PG_ROUTINE_OID");
             Command.Item item =
                     Arrays.stream(Command.Item.values())
                             .filter(each -> source.at(each.name().toLowerCase(Locale.ROOT)))

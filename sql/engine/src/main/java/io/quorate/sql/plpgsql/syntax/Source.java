@@ -159,6 +159,14 @@ final class Source {
         return new QuorateException(ErrorCode.SYNTAX_ERROR, message);
     }
 
+    /// Throws 0A000 if the current token is this word, with which a missing feature begins.
+    void refuseAt(String word, String feature) {
+        if (at(word)) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED, feature + " is not supported");
+        }
+    }
+
     // Variables.
 
     Names names() {

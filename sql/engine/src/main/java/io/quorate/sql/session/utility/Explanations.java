@@ -74,6 +74,13 @@ final class Explanations {
                     // settings.
                     case "buffers", "wal", "settings" -> flags.put(option.name(), option.flag());
                     case "format" -> json = isJson(option);
+                    case "generic_plan", "memory", "serialize" ->
+                            throw new QuorateException(
+                                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                                            "EXPLAIN option \""
+                                                    + option.name()
+                                                    + "\" is not supported")
+                                    .withPosition(option.position());
                     default ->
                             throw new QuorateException(
                                             ErrorCode.SYNTAX_ERROR,

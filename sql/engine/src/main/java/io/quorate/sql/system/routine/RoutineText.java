@@ -8,9 +8,11 @@ import io.quorate.sql.catalog.RoutineDescriptor.Mode;
 import io.quorate.sql.catalog.RoutineDescriptor.Parameter;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.kind.SqlJson;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.pgcatalog.Definitions;
@@ -150,8 +152,16 @@ public record RoutineText(RoutineDescriptor routine, Definitions definitions) {
     }
 
     private String named(Parameter parameter) {
-        return (parameter.name().isEmpty() ? "" : Identifiers.quote(parameter.name()) + " ")
+        return (parameter.name().isEmpty() ? "" : quoted(parameter.name()) + " ")
                 + type(parameter.typeOid());
+    }
+
+    private String quoted(String parameter) {
+        boolean isKeyword =
+                definitions.names().schema().has(Difference.JSON_KEYWORDS)
+                        && (SqlJson.named(List.of(parameter)) != null
+                                || parameter.equals("merge_action"));
+        return isKeyword ? '"' + parameter + '"' : Identifiers.quote(parameter);
     }
 
     private String type(long oid) {

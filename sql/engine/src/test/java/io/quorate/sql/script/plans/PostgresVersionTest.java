@@ -85,6 +85,45 @@ final class PostgresVersionTest {
         assertThat(answer("CREATE ROLE r; SET ROLE r; " + TO_18)).startsWith("ERROR 42501");
     }
 
+    @Test
+    void aMissingBuiltInIsUnknownIn15AndUnsupportedIn18() {
+        Map<String, String> errors =
+                Map.of(
+                        "SELECT random(1, 6)",
+                        "42883",
+                        "SELECT pg_catalog.crc32('a')",
+                        "42883",
+                        "SELECT 1::bytea",
+                        "42846",
+                        "SELECT system_user",
+                        "42703",
+                        "TABLE pg_catalog.pg_aios",
+                        "42P01");
+        errors.forEach(this::assertFails);
+        run(TO_18);
+        errors.keySet().forEach(sql -> assertFails(sql, "0A000"));
+        assertFails("SELECT random(1)", "42883");
+        assertFails("SELECT public.crc32('a')", "42883");
+        run(
+                "CREATE FUNCTION crc32(text) RETURNS int RETURN 7; CREATE TABLE pg_aios AS SELECT 'a' AS system_user");
+        assertThat(answer("SELECT crc32(system_user) FROM pg_aios")).isEqualTo("7");
+    }
+
+    @Test
+    void aDumpQuotesTheParametersThatAreKeywordsIn18() {
+        String arguments = "SELECT pg_get_function_arguments('f'::regproc)";
+        run("CREATE FUNCTION f(json text) RETURNS int RETURN 1");
+        assertThat(answer(arguments)).isEqualTo("json text");
+        run(TO_18);
+        assertThat(answer(arguments)).isEqualTo("\"json\" text");
+    }
+
+    private void assertFails(String sql, String sqlState) {
+        assertThat(Statements.answer(session, sql).getFirst())
+                .as(sql)
+                .startsWith("ERROR " + sqlState);
+    }
+
     private void run(String sql) {
         Statements.run(session, sql);
     }

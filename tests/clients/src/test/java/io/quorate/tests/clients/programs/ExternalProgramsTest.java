@@ -131,6 +131,10 @@ class ExternalProgramsTest {
     @LongTier
     void postgresMeta() throws Exception {
         AppDatabase database = AppDatabase.create(cluster, "meta");
+        // Its list of column privileges reads pg_authid.
+        try (Connection admin = cluster.dataSource().getConnection()) {
+            Rows.execute(admin, "ALTER ROLE meta SUPERUSER");
+        }
         copy(PROGRAMS.resolve("postgres-meta"));
         installPackages(database);
         assertThat(database.run(work, node(), "client.js")).endsWith("passed\n");

@@ -30,12 +30,15 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.cfg.Configuration;
 import org.hibernate.exception.ConstraintViolationException;
+import org.hibernate.type.SqlTypes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -151,6 +154,47 @@ class HibernateTest {
                 .isEmpty();
     }
 
+    @Entity(name = "Review")
+    static class Review {
+        @Id long id;
+
+        @JdbcTypeCode(SqlTypes.JSON)
+        String doc;
+    }
+
+    /// For version 18, Hibernate writes these functions as SQL/JSON.
+    @ParameterizedTest
+    @ValueSource(ints = {15, 18})
+    void queriesJson(int version, QuorateCluster cluster) throws SQLException {
+        AppDatabase database = AppDatabase.create(cluster, "hibernate_json" + version, version);
+        Map<String, String> answers =
+                Map.of(
+                        "select json_value(doc, '$.stars' returning Integer) from Review", "4",
+                        "select json_value(doc, '$.tags[$i]' passing 1 as i) from Review", "b",
+                        "select json_query(doc, '$.tags[*]' with wrapper) from Review",
+                                "[\"a\", \"b\"]",
+                        "select count(*) from Review where json_exists(doc, '$.tags[1]')", "1",
+                        "select json_object('ids': json_array(id, 2)) from Review",
+                                "{\"ids\": [0, 2]}",
+                        "select json_arrayagg(id order by id) from Review", "[0]",
+                        "select json_objectagg('k': id) from Review", "{\"k\": 0}",
+                        "select t.tag from Review r join lateral json_table(r.doc, '$' columns (stars Integer, nested '$.tags[*]' columns (n for ordinality, tag String path '$'))) t where t.n = 2 and t.stars = 4",
+                                "b");
+        try (SessionFactory factory = open(database, 1, "create-only")) {
+            Review review = new Review();
+            review.doc = "{\"stars\": 4, \"tags\": [\"a\", \"b\"]}";
+            factory.inStatelessTransaction(session -> session.upsert(review));
+            factory.inTransaction(session ->
+                    answers.forEach((query, answer) ->
+                            assertThat(
+                                            session.createSelectionQuery(query, Object.class)
+                                                    .getSingleResult()
+                                                    .toString())
+                                    .as(query)
+                                    .isEqualToIgnoringWhitespace(answer)));
+        }
+    }
+
     private static void readAndChange(Session session, Author saved) {
         Author author = session.find(Author.class, saved.id, LockModeType.PESSIMISTIC_WRITE);
         assertThat(author.token).isEqualTo(saved.token);
@@ -198,7 +242,8 @@ class HibernateTest {
 
     private static SessionFactory open(AppDatabase database, int node, String schemaAction) {
         return new Configuration()
-                .addAnnotatedClasses(Author.class, Book.class, Manuscript.class)
+                .addAnnotatedClasses(Author.class, Book.class, Manuscript.class, Review.class)
+                .setProperty("hibernate.query.hql.json_functions_enabled", true)
                 .setJdbcUrl(database.url(node))
                 .setCredentials(database.name(), AppDatabase.PASSWORD)
                 .setProperty("hibernate.hbm2ddl.auto", schemaAction)

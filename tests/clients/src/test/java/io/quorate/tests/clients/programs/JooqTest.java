@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.jooq.DSLContext;
 import org.jooq.Field;
+import org.jooq.JSONB;
 import org.jooq.Record1;
 import org.jooq.SQLDialect;
 import org.jooq.Table;
@@ -54,6 +55,8 @@ class JooqTest {
             sql.createIndex("score_points").on(SCORE, POINTS.desc()).execute();
             write(sql);
             query(sql);
+            queryJson(sql);
+            merge(sql);
 
             Table<?> score =
                     sql.meta()
@@ -67,6 +70,48 @@ class JooqTest {
                     .isEqualTo("team");
             assertThat(score.getIndexes().getFirst().getName()).isEqualTo("score_points");
         }
+    }
+
+    private static void queryJson(DSLContext sql) {
+        Field<JSONB> doc = DSL.val(JSONB.valueOf("[{\"n\": 1}, {\"n\": 2}]"));
+        assertThat(sql.fetchValue(DSL.jsonbValue(doc, "$[1].n"))).hasToString("2");
+        assertThat(sql.fetchValue(field(DSL.jsonbExists(doc, "$[2]")))).isFalse();
+        assertThat(
+                        sql.selectFrom(
+                                        DSL.jsonbTable(doc, DSL.inline("$[*]"))
+                                                .column("line")
+                                                .forOrdinality()
+                                                .column("n", SQLDataType.INTEGER)
+                                                .as("t"))
+                                .fetch("n", Integer.class))
+                .containsExactly(1, 2);
+        assertThat(
+                        sql.select(
+                                        DSL.jsonbArrayAgg(
+                                                        DSL.jsonbObject(
+                                                                        DSL.key("t")
+                                                                                .value(
+                                                                                        DSL
+                                                                                                .jsonbArray(
+                                                                                                        TITLE)))
+                                                                .absentOnNull())
+                                                .orderBy(ID))
+                                .from(TEAM)
+                                .fetchSingle()
+                                .value1()
+                                .data())
+                .isEqualToIgnoringWhitespace("[{\"t\": [\"red\"]}, {\"t\": [\"green\"]}]");
+    }
+
+    private static void merge(DSLContext sql) {
+        sql.mergeInto(SCORE)
+                .using(TEAM)
+                .on(TEAM_ID.eq(ID).and(TITLE.eq("red")))
+                .whenNotMatchedBySource()
+                .thenDelete()
+                .execute();
+        assertThat(sql.select(POINTS).from(SCORE).orderBy(POINTS).fetch(POINTS))
+                .containsExactly(30, 40);
     }
 
     private static void write(DSLContext sql) {

@@ -29,6 +29,7 @@ final class SourceServer implements AutoCloseable {
     private final Path programs;
     private final Path directory;
     private final int port;
+    private Path dumpPrograms;
 
     SourceServer(Path directory) throws IOException {
         this(directory, 18);
@@ -37,6 +38,7 @@ final class SourceServer implements AutoCloseable {
     /// @param directory empty, and reachable by the user `nobody`
     SourceServer(Path directory, int major) throws IOException {
         programs = Prerequisite.postgres(major).require();
+        dumpPrograms = programs;
         this.directory = directory;
         Files.writeString(directory.resolve("password"), PASSWORD);
         if (IS_ROOT) {
@@ -99,6 +101,11 @@ final class SourceServer implements AutoCloseable {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
+    /// Makes [#migrate] use the programs of another version.
+    void dumpWith(int major) {
+        dumpPrograms = Prerequisite.postgres(major).require();
+    }
+
     /// A step of `quorate migrate` from this server, as a process.
     ProcessBuilder migrate(String user, String database, NodeProcesses nodes, String... arguments) {
         String hosts =
@@ -112,7 +119,7 @@ final class SourceServer implements AutoCloseable {
                         "--source=postgresql://%s@127.0.0.1:%d/%s"
                                 .formatted(user, port, encoded(database)),
                         "--url=postgresql://" + hosts,
-                        "--pg-bin=" + programs));
+                        "--pg-bin=" + dumpPrograms));
         ProcessBuilder builder =
                 new ProcessBuilder(NodeProcesses.commandLine(QuorateCommand.class.getName(), all));
         builder.environment().put("QUORATE_SOURCE_PASSWORD", PASSWORD);
