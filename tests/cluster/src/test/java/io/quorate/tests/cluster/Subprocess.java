@@ -46,6 +46,11 @@ public final class Subprocess implements AutoCloseable {
         return process.isAlive();
     }
 
+    /// Writes a line to the standard input of the process.
+    public void send(String line) throws IOException {
+        process.outputWriter().append(line).append('\n').flush();
+    }
+
     /// Sends a signal such as STOP. False if the process has ended.
     public boolean signal(String name) throws IOException {
         return isAlive()

@@ -20,9 +20,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// A PostgreSQL on a free loopback port, whose superuser `postgres` needs a password.
-final class SourceServer implements AutoCloseable {
+public final class SourceServer implements AutoCloseable {
 
-    static final String PASSWORD = "hush-hush '\\&";
+    public static final String PASSWORD = "hush-hush '\\&";
 
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
@@ -36,7 +36,7 @@ final class SourceServer implements AutoCloseable {
     }
 
     /// @param directory empty, and reachable by the user `nobody`
-    SourceServer(Path directory, int major) throws IOException {
+    public SourceServer(Path directory, int major) throws IOException {
         programs = Prerequisite.postgres(major).require();
         dumpPrograms = programs;
         this.directory = directory;
@@ -68,6 +68,10 @@ final class SourceServer implements AutoCloseable {
                 """
                         .formatted(port));
         control("pg_ctl", "-l", "log", "start");
+    }
+
+    public int port() {
+        return port;
     }
 
     String url(String database) {

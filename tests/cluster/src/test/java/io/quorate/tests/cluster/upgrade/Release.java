@@ -9,7 +9,7 @@ import java.nio.file.Path;
 
 /// A release that upgrades node by node: the installation that a system property names, or else one built from
 /// the git history.
-enum Release {
+public enum Release {
     V0_4_0("861d711d", 4, "quorate.release");
 
     private static final Path CHECKOUT = Path.of("../..");
@@ -29,9 +29,14 @@ enum Release {
         return clusterVersion;
     }
 
-    String classPath() throws IOException, InterruptedException {
+    /// The directory with its `bin` and `lib`.
+    public Path installation() throws IOException, InterruptedException {
         String given = System.getProperty(property);
-        Path lib = (given == null ? build() : Path.of(given)).resolve("lib");
+        return given == null ? build() : Path.of(given).toAbsolutePath();
+    }
+
+    String classPath() throws IOException, InterruptedException {
+        Path lib = installation().resolve("lib");
         assertThat(lib).as("the jars of release " + commit).isDirectory();
         return lib + "/*";
     }

@@ -1,7 +1,7 @@
 package io.quorate.tests.sim.scale;
 
-/// What takes processor time, and about how much on a real core. The figures are estimates. They add up to about 7 ms, near the CPU time per
-/// transaction in `docs/internals/measurements.md`.
+/// What takes processor time, and about how much on a real core. The figures are estimates. They add up to about 7 ms for a
+/// TPC-C-like transaction.
 enum Work {
     /// At its gateway, wherever it runs.
     CLIENT_STATEMENT(40),
