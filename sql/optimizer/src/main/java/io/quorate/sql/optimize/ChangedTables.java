@@ -5,10 +5,12 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.algebra.BoundTable;
+import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.optimize.tree.TreeExpansion;
@@ -125,14 +127,36 @@ final class ChangedTables {
             TableDescriptor table, List<Assignment> columns, ScalarCompiler compiler) {
         List<PlanNode.GeneratedColumn> compiled = new ArrayList<>();
         for (Assignment each : columns) {
+            Expr value = guarded(each, table, columns);
             compiled.add(
                     new PlanNode.GeneratedColumn(
                             each.position(),
                             table.columns().get(each.position()).isHidden(),
-                            compiler.compile(each.value()),
-                            Exprs.slots(each.value()).stream().boxed().toList()));
+                            compiler.compile(value),
+                            Exprs.slots(value).stream().boxed().toList()));
         }
         return compiled;
+    }
+
+    /// Makes the expression of a partial index NULL for the rows outside the index, on which it may fail.
+    private static Expr guarded(Assignment generated, TableDescriptor table, List<Assignment> all) {
+        ColumnDescriptor column = table.columns().get(generated.position());
+        Expr value = generated.value();
+        for (IndexDescriptor index : table.secondary()) {
+            if (column.isHidden() && index.isPartial() && index.columnIds().contains(column.id())) {
+                int position = table.positionOf(index.predicateId());
+                Expr predicate =
+                        all.stream()
+                                .filter(each -> each.position() == position)
+                                .findFirst()
+                                .orElseThrow()
+                                .value();
+                return new Expr.Case(
+                        List.of(predicate, value, new Expr.Constant(null, value.type())),
+                        value.type());
+            }
+        }
+        return value;
     }
 
     static List<PlanNode.NamedCheck> checks(List<BoundCheck> checks, ScalarCompiler compiler) {

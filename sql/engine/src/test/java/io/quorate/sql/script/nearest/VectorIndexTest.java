@@ -97,6 +97,18 @@ final class VectorIndexTest {
     }
 
     @Test
+    void partialIndexesServeAColumnWithSeveralDimensions() {
+        t.run(
+                "DROP INDEX i; ALTER TABLE t ALTER v TYPE vector; INSERT INTO t VALUES (0, -1, '[1]')");
+        t.run("CREATE INDEX ON t USING hnsw ((v::vector(3)) vector_l2_ops) WHERE kind >= 0");
+        String query =
+                "SELECT id FROM t WHERE kind >= 0 ORDER BY v::vector(3) <-> '[1,2,3]' LIMIT 3";
+        t.run("UPDATE t SET kind = -1, v = '[2]' WHERE id IN (" + query + ")");
+        assertExact(query, 3);
+        t.run(CHECK);
+    }
+
+    @Test
     void servesPartitionedTemporaryAndRewrittenTables() {
         t.run(
                 """
