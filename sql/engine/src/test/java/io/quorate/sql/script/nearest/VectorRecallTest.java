@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sql.row.VectorKeys.Section;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.testing.LongTier;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Recall@10, however the index came to be. The table has few partitions, so most searches are told to probe far fewer than by default.
+@Scaled
 final class VectorRecallTest {
     private static final int ROWS = 4_000;
     private static final int BATCH_ROWS = 500;
@@ -21,6 +25,7 @@ final class VectorRecallTest {
     }
 
     @Test
+    @LongTier
     void staysHighThroughGrowthReplacementAndARebuild() {
         t.run("CREATE INDEX i ON t USING hnsw (v vector_cosine_ops)");
         for (int rows = 0; rows < ROWS; rows += BATCH_ROWS) {
@@ -54,7 +59,7 @@ final class VectorRecallTest {
 
     @Test
     void isHighForEveryDistance() {
-        t.insert(600);
+        t.insert(Tier.size(300, 600));
         String bits = "(binary_quantize(v)::bit(32))";
         Map.of(
                         "v vector_l2_ops",
@@ -74,7 +79,9 @@ final class VectorRecallTest {
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(each -> {
                     t.run("CREATE INDEX ON t USING hnsw (" + each.getKey() + ")");
-                    assertThat(t.recall(each.getValue(), 5)).as(each.getKey()).isGreaterThan(0.95);
+                    assertThat(t.recall(each.getValue(), Tier.size(3, 5)))
+                            .as(each.getKey())
+                            .isGreaterThan(0.95);
                 });
     }
 }

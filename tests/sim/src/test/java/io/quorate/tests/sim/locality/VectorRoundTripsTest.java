@@ -2,6 +2,8 @@ package io.quorate.tests.sim.locality;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -9,6 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// The budgets of a vector index, on a node that leads neither a region nor the oracle.
+@Scaled
 class VectorRoundTripsTest {
     private static final String VECTOR = "array_fill(1, '{1536}')::vector";
     private static final String SEARCH = "SELECT id FROM t ORDER BY v <-> " + VECTOR + " LIMIT 10";
@@ -25,15 +28,17 @@ class VectorRoundTripsTest {
         shop.close();
     }
 
-    /// The postings are more than one reply holds.
+    /// In the long tier, the postings are more than one reply holds.
     @Test
     void aSearchTakesAtMostFour() {
 
         shop.ask(
-                "CREATE TABLE t AS SELECT id, array_fill(id, '{1536}')::vector(1536) v FROM generate_series(1, 1500) id");
+                "CREATE TABLE t AS SELECT id, array_fill(id, '{1536}')::vector(1536) v FROM generate_series(1, %d) id"
+                        .formatted(Tier.size(200, 1_500)));
         shop.ask("CREATE INDEX ON t USING hnsw (v vector_l2_ops)");
         shop.place(List.of("t"), Shop.Placement.FAR);
         shop.ask("SET statement_forwarding = off");
+        shop.ask("SET enable_seqscan = off");
         shop.ask("ADMIN CHECK TABLE t");
         assertThat(shop.ask("EXPLAIN " + SEARCH).toString()).contains("Vector Index Scan");
         assertThat(cost(SEARCH)).as("with an empty cache").isEqualTo(4);

@@ -3,7 +3,7 @@ package io.quorate.tests.sim.schema.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.SimRandom;
-import io.quorate.testing.Scaled;
+import io.quorate.testing.LongTier;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.schema.Scenario;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// Vector indexes match their table, and searches find the nearest rows, while partitions split and merge beside writers, builds,
 /// region splits and faults.
-@Scaled
+@LongTier
 class VectorIndexSimTest {
     @Test
     void indexesAndSearchesMatchTheTableUnderWritersAndFaults() {

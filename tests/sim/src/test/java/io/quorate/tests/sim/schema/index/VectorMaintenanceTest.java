@@ -2,6 +2,7 @@ package io.quorate.tests.sim.schema.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.LongTier;
 import io.quorate.tests.sim.schema.Scenario;
 import java.time.Duration;
 import java.util.List;
@@ -31,13 +32,19 @@ class VectorMaintenanceTest {
         cluster.close();
     }
 
+    @Test
+    void aSplitNeitherWaitsForATransactionNorFailsIt() {
+        splitBeside("SERIALIZABLE", "pessimistic");
+    }
+
+    @LongTier
     @ParameterizedTest
-    @CsvSource({
-        "READ COMMITTED, pessimistic",
-        "REPEATABLE READ, optimistic",
-        "SERIALIZABLE, pessimistic"
-    })
-    void aSplitNeitherWaitsForATransactionNorFailsIt(String level, String mode) {
+    @CsvSource({"READ COMMITTED, pessimistic", "REPEATABLE READ, optimistic"})
+    void aSplitSparesTheOtherLevelsToo(String level, String mode) {
+        splitBeside(level, mode);
+    }
+
+    private void splitBeside(String level, String mode) {
         a.run("SET transaction_mode = " + mode);
         b.run(INSERT.formatted(101, 500));
         a.run(
