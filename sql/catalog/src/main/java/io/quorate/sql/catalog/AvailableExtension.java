@@ -334,6 +334,15 @@ public enum AvailableExtension {
         return owner == null || schema.database().extension(owner.sqlName) != null;
     }
 
+    /// Whether a function or operator belongs to an extension that is in no schema of the search path. Its bare name then means
+    /// it only if no user's object fits.
+    public static boolean isOffPath(int oid, Schema schema, List<String> path) {
+        AvailableExtension owner = owning(oid);
+        return owner != null
+                && !owner.isIn(Schema.PG_CATALOG, schema)
+                && path.stream().noneMatch(each -> owner.isIn(each, schema));
+    }
+
     /// Whether an extension with operators is installed in that schema.
     public static boolean hasOperators(String namespace, Schema schema) {
         return Stream.of(CITEXT, HSTORE, LTREE, PG_TRGM, VECTOR)

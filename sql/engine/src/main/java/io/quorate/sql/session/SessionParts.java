@@ -3,6 +3,7 @@ package io.quorate.sql.session;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.Client;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -115,6 +116,13 @@ final class SessionParts implements AutoCloseable {
         settings.readPostgresVersionFrom(
                 () -> services.schemas().catalog().postgresVersionOf(login.database()));
         transactions = newTransactions(services, login, settings, memory);
+        settings.askForVectorExtension(() ->
+                transactions
+                                .visibleSchema()
+                                .schema()
+                                .database()
+                                .extension(AvailableExtension.VECTOR.sqlName())
+                        != null);
         notices.undoOnRetry(transactions.undo());
         SessionPositions positions =
                 new SessionPositions(

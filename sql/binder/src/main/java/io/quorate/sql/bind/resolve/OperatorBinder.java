@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.function.ResolvedOperator;
+import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.resolve.Operators;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.OperatorName;
@@ -226,10 +227,12 @@ public final class OperatorBinder {
             OperatorName name, List<Operand> operands, int position) {
         OperatorDescriptor own = find(name, operands, position);
         binding.record(found -> found.operator(site, own == null ? 0 : own.oid()));
-        if (own != null
-                && binding.resolution() != null
-                && binding.functions().operators().exact(own.name(), own.operandTypes()) != null) {
-            binding.record(found -> found.hasBuiltInTwin(own.oid()));
+        if (own != null && binding.resolution() != null) {
+            SqlOperator twin =
+                    binding.functions().operators().exact(own.name(), own.operandTypes());
+            if (twin != null && exists(twin.oid())) {
+                binding.record(found -> found.hasBuiltInTwin(own.oid()));
+            }
         }
         if (own != null && own.isShell()) {
             throw Errors.error(

@@ -100,16 +100,10 @@ public record UserOperators(Binding binding, TypeRules rules) {
                 oid ->
                         isBuiltInFound(oid, namespace, schema)
                                 && !LaterBuiltIns.isOperator(oid)
-                                && (namespace != null || isOnPath(oid, schema, path)),
+                                && (namespace != null
+                                        || !AvailableExtension.isOffPath(oid, schema, path)),
                 namespace == null ? path.indexOf(Schema.PG_CATALOG) : path.size(),
                 rules);
-    }
-
-    private static boolean isOnPath(int operator, Schema schema, List<String> path) {
-        AvailableExtension extension = AvailableExtension.owning(operator);
-        return extension == null
-                || extension.isIn(Schema.PG_CATALOG, schema)
-                || path.stream().anyMatch(each -> extension.isIn(each, schema));
     }
 
     /// Whether a name can mean a built-in operator.

@@ -36,6 +36,7 @@ import io.quorate.sql.function.resolve.Overloads.Overload;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.Derivation;
@@ -156,8 +157,22 @@ public final class RoutineCalls {
                 overloads,
                 mayBeBuiltIn ? binding.functions() : null,
                 builtInRank(path),
-                LaterBuiltIns::isFunction,
+                this::yieldsToUsers,
                 coercer.rules());
+    }
+
+    /// Whether a built-in routine counts only if no user's routine fits. A name such as `public.sum` finds all built-in
+    /// overloads, although only those of the extension are in that schema.
+    private boolean yieldsToUsers(int builtIn) {
+        return LaterBuiltIns.isFunction(builtIn)
+                || (call.name().qualifier().isEmpty()
+                        && AvailableExtension.isOffPath(
+                                builtIn, schema, binding.context().searchPath()))
+                || (AvailableExtension.overloading(call.name().parts()) != null
+                        && Check.present(binding.functions().byOid(builtIn), "it is a candidate")
+                                .argumentTypes()
+                                .stream()
+                                .noneMatch(type -> ExtensionTypes.has(type.oid())));
     }
 
     /// Whether `ROW(…)` must stay a `record` for a built-in routine. A later one yields to overloads over composite types.
@@ -167,7 +182,7 @@ public final class RoutineCalls {
                         .flatMap(each -> each.types().stream())
                         .anyMatch(SqlType::hasKnownFields);
         return binding.functions().named(call.name().last()).stream()
-                .anyMatch(each -> !takesComposite || !LaterBuiltIns.isFunction(each.oid()));
+                .anyMatch(each -> !takesComposite || !yieldsToUsers(each.oid()));
     }
 
     /// The functions of an extension have the place of its schema, or the last if that is not on the path.

@@ -256,7 +256,9 @@ public final class RoutineLookup {
         SqlOperator builtIn = functions.operators().exact(name.symbol(), types);
         if (builtIn != null
                 && UserOperators.isBuiltInFound(builtIn.oid(), namespace, schema)
-                && (own == null || !LaterBuiltIns.isOperator(builtIn.oid()))) {
+                && (own == null
+                        || !(LaterBuiltIns.isOperator(builtIn.oid())
+                                || AvailableExtension.isOffPath(builtIn.oid(), schema, path)))) {
             return builtIn.oid();
         }
         return own == null ? 0 : own.oid();

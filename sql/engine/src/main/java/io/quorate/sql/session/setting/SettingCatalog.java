@@ -103,7 +103,6 @@ final class SettingCatalog {
         applied("enable_seqscan", "on", bool());
         applied("enable_tidscan", "on", bool());
         applied("extra_float_digits", "1", SettingCatalog::floatDigits);
-        addVectorSettings();
         applied("idle_in_transaction_session_timeout", "0", TIMEOUT);
         applied("idle_session_timeout", "0", TIMEOUT);
         applied(
@@ -205,16 +204,6 @@ final class SettingCatalog {
 
         ClusterSettings.ALL.values().forEach(this::add);
         rows("settings-without-effect.tsv").forEach(row -> add(tuningSetting(row)));
-    }
-
-    private void addVectorSettings() {
-        applied("hnsw.ef_search", "40", new NumberRule(true, "", 1, 1_000));
-        applied("hnsw.iterative_scan", "off", oneOf("off", "relaxed_order", "strict_order"));
-        applied("hnsw.max_scan_tuples", "20000", new NumberRule(true, "", 1, Integer.MAX_VALUE));
-        applied("hnsw.scan_mem_multiplier", "1", new NumberRule(false, "", 1, 1_000));
-        applied("ivfflat.iterative_scan", "off", oneOf("off", "relaxed_order"));
-        applied("ivfflat.max_probes", "32768", new NumberRule(true, "", 1, 32_768));
-        applied("ivfflat.probes", "1", new NumberRule(true, "", 1, 32_768));
     }
 
     private void applied(String name, String value, ValueRule rule) {

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -80,6 +81,7 @@ public final class Settings {
     private boolean hasSetTransactionTimeout;
     private BooleanSupplier isSuperuser = () -> false;
     private BooleanSupplier readsAll = () -> false;
+    private BooleanSupplier hasVectorExtension = () -> false;
     private UnaryOperator<String> qualifyConfiguration = name -> name;
 
     private Function<String, @Nullable String> ofCluster = _ -> null;
@@ -145,6 +147,23 @@ public final class Settings {
 
     void askForReaderOfAll(BooleanSupplier answer) {
         readsAll = answer;
+    }
+
+    /// Tells whether the database has the extension that defines the [VectorSettings].
+    public void askForVectorExtension(BooleanSupplier answer) {
+        hasVectorExtension = answer;
+    }
+
+    /// The definition that an installed extension gives to a custom setting.
+    private @Nullable SettingDefinition extensionDefinition(String key) {
+        SettingDefinition definition = VectorSettings.ALL.get(key);
+        return definition != null && hasVectorExtension.getAsBoolean() ? definition : null;
+    }
+
+    /// The value that applies, given the one that the session keeps.
+    private String effective(String key, String kept) {
+        SettingDefinition definition = extensionDefinition(key);
+        return definition == null ? kept : VectorSettings.effective(definition, kept);
     }
 
     private boolean mayRead(String key) {
@@ -273,7 +292,7 @@ public final class Settings {
 
     /// Checks a value that is to be the default of other sessions, and returns it in its normal form.
     public String checkDefault(String name, String value) {
-        SettingDefinition definition = define(name);
+        SettingDefinition definition = defineForStatement(name);
         if (definition.effect() == Effect.READ_ONLY || TRANSACTION_MODES.contains(key(name))) {
             throw new QuorateException(
                     ErrorCode.CANT_CHANGE_RUNTIME_PARAM, cannotChange(definition));
@@ -298,6 +317,10 @@ public final class Settings {
         SettingDefinition fixed = SettingCatalog.FIXED.get(key);
         if (fixed != null) {
             return fixed.defaultValue();
+        }
+        SettingDefinition ofExtension = extensionDefinition(key);
+        if (ofExtension != null) {
+            return VectorSettings.effective(ofExtension, values.get(key));
         }
         String changed = ClusterSettings.ALL.containsKey(key) ? ofCluster.apply(key) : null;
         return changed != null ? changed : values.get(key);
@@ -324,7 +347,7 @@ public final class Settings {
         if (skipsLogSetting(name, value)) {
             return;
         }
-        SettingDefinition definition = define(name);
+        SettingDefinition definition = defineForStatement(name);
         if (definition.effect() == Effect.READ_ONLY) {
             if (value != null) {
                 throw new QuorateException(
@@ -490,6 +513,9 @@ public final class Settings {
         followPostgresVersion();
         Map<String, SettingDefinition> all = new TreeMap<>(definitions);
         all.putAll(SettingCatalog.FIXED);
+        if (hasVectorExtension.getAsBoolean()) {
+            all.putAll(VectorSettings.ALL);
+        }
         all.keySet().removeIf(key -> !mayRead(key));
         List<Setting> listed = new ArrayList<>();
         all.forEach((key, each) ->
@@ -498,7 +524,7 @@ public final class Settings {
                                 each.name(),
                                 require(key),
                                 each.defaultValue(),
-                                resetValue(key),
+                                effective(key, resetValue(key)),
                                 each.description(),
                                 contextOf(key, each))));
         return listed;
@@ -518,6 +544,12 @@ public final class Settings {
 
     private @Nullable SettingDefinition definitionOf(String key) {
         return definitions.getOrDefault(key, SettingCatalog.FIXED.get(key));
+    }
+
+    /// As [#define], with the checks of extensions. A login has none: a stored default may be older than the extension.
+    private SettingDefinition defineForStatement(String name) {
+        SettingDefinition plain = define(name);
+        return Objects.requireNonNullElse(extensionDefinition(key(name)), plain);
     }
 
     private SettingDefinition define(String name) {

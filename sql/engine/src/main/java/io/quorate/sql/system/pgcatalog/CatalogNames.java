@@ -129,7 +129,7 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
                 own.stream().allMatch(each -> each.inputTypes().equals(own.getFirst().inputTypes()))
                         && (namespace != null
                                 || !mayBeBuiltIn
-                                || !routines.competes(parts.getLast()));
+                                || !routines.competes(parts.getLast(), schema(), searchPath));
         return isAlone ? (Long) own.getFirst().oid() : null;
     }
 

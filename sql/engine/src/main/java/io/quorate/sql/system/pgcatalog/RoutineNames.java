@@ -83,9 +83,13 @@ public final class RoutineNames {
     }
 
     /// Whether a built-in routine of this name competes with users' routines.
-    boolean competes(String name) {
-        return functions.named(name).stream()
-                .anyMatch(each -> !LaterBuiltIns.isFunction(each.oid()));
+    boolean competes(String name, Schema schema, List<String> searchPath) {
+        return functions.named(name).stream().anyMatch(each -> competes(each, schema, searchPath));
+    }
+
+    private static boolean competes(Routine builtIn, Schema schema, List<String> searchPath) {
+        return !LaterBuiltIns.isFunction(builtIn.oid())
+                && !AvailableExtension.isOffPath(builtIn.oid(), schema, searchPath);
     }
 
     /// Whether a name can mean a built-in function: its schema is the function's, and its extension is installed.
@@ -123,7 +127,7 @@ public final class RoutineNames {
                         .orElse(null);
         if (mayBeBuiltIn
                 && builtIn != null
-                && (own == null || !LaterBuiltIns.isFunction(builtIn.oid()))) {
+                && (own == null || competes(builtIn, schema, searchPath))) {
             return (long) builtIn.oid();
         }
         if (own != null) {

@@ -1,11 +1,11 @@
 package io.quorate.sql.exec.nearest;
 
-import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.row.VectorEntries;
+import java.util.regex.Pattern;
 
 /// Translates pgvector's settings into the numbers of partitions and candidates of a search. Both grow with its *depth*: the number
 /// of nearest rows that it is to find before any filter.
@@ -23,6 +23,7 @@ public record SearchEffort(int breadth, double fractionMin) {
 
     private static final String EF_SEARCH = "hnsw.ef_search";
     private static final String PROBES = "ivfflat.probes";
+    private static final Pattern COUNT = Pattern.compile("\\d{1,5}");
     private static final int DEFAULT_LISTS = 100;
     private static final double PROBES_PER_BREADTH = 1.5;
 
@@ -32,19 +33,23 @@ public record SearchEffort(int breadth, double fractionMin) {
     public static SearchEffort of(IndexDescriptor index, CallContext session) {
         IndexAttribute.Vector vector = VectorEntries.attributeOf(index);
         if (vector.method().equals(VectorClasses.HNSW)) {
-            return new SearchEffort(setting(EF_SEARCH, session), 0);
+            return new SearchEffort(setting(EF_SEARCH, DEFAULT.breadth, session), 0);
         }
         return new SearchEffort(
                 DEFAULT.breadth,
-                setting(PROBES, session) / (double) vector.option("lists", DEFAULT_LISTS));
+                setting(PROBES, 1, session) / (double) vector.option("lists", DEFAULT_LISTS));
     }
 
     public static boolean dependsOn(String setting) {
         return setting.equals(EF_SEARCH) || setting.equals(PROBES);
     }
 
-    private static int setting(String name, CallContext session) {
-        return Integer.parseInt(Check.present(session.setting(name), "the setting is defined"));
+    /// A setting loses its default and its check if the extension is dropped while a query runs.
+    private static int setting(String name, int otherwise, CallContext session) {
+        String value = session.setting(name);
+        return value != null && COUNT.matcher(value).matches()
+                ? Integer.parseInt(value)
+                : otherwise;
     }
 
     /// Whether all lists are to be probed, which in pgvector gives the exact result.
