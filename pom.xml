@@ -77,6 +77,7 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <icu4j.version>79.1</icu4j.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <prometheus.version>1.10.0</prometheus.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <stringprep.version>2.4</stringprep.version>
@@ -194,6 +195,14 @@
         </exclusions>
       </dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws-sdk.version}</version></dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId><version>${opentelemetry.version}</version>
+        <!-- As for S3. -->
+        <exclusions>
+          <exclusion><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-okhttp</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-jdk</artifactId><version>${opentelemetry.version}</version></dependency>
       <dependency><groupId>org.reactivestreams</groupId><artifactId>reactive-streams</artifactId><version>1.0.4</version></dependency>
       <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu4j.version}</version></dependency>
       <dependency><groupId>com.ongres.stringprep</groupId><artifactId>saslprep</artifactId><version>${stringprep.version}</version></dependency>

@@ -20,6 +20,8 @@
          through it; others can exclude it. -->
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId>
       <exclusions>
+        <!-- Only the command line exports traces. -->
+        <exclusion><groupId>io.opentelemetry</groupId><artifactId>*</artifactId></exclusion>
         <!-- The application chooses its own logging. -->
         <exclusion><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></exclusion>
       </exclusions>

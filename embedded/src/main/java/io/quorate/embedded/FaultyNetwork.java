@@ -8,7 +8,7 @@ import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Trace;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -91,8 +91,8 @@ final class FaultyNetwork {
             }
             Promise<CallResult<R>> result = new Promise<>();
             Cancellation handling = new Cancellation();
-            RoundTrips waited = new RoundTrips();
-            Supplier<R> handle = () -> waited.call(() -> handler.handle(node, request));
+            Trace trace = new Trace(Trace.current().levelOfCalls());
+            Supplier<R> handle = () -> trace.call(() -> handler.handle(node, request));
             Runnable broken =
                     () -> result.complete(new CallResult.NoAnswer<>("the connection broke"));
             unanswered.add(broken);
@@ -116,7 +116,9 @@ final class FaultyNetwork {
                                 result,
                                 timeoutNanos,
                                 () -> handling.cancel("the caller gave up"));
-                RoundTrips.add(waited.count());
+                if (reply instanceof CallResult.Answered<R>) {
+                    Trace.current().addReply(env(), trace.roundTrips(), trace.report());
+                }
                 return reply != null
                         ? reply
                         : new CallResult.NoAnswer<>(to + " does not answer in time");

@@ -432,7 +432,7 @@ final class Conversation {
     }
 
     private void report(QuorateException error) {
-        session.fail();
+        session.fail(error);
         sendNotices();
         if (error.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN) {
             // Nothing may go on from a transaction whose outcome nobody knows.

@@ -2,7 +2,7 @@ package io.quorate.region;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Parallel;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Deadline;
 import io.quorate.region.api.RegionError;
@@ -40,7 +40,7 @@ record CallBatch(RegionStore store, ReplicaContext context) {
             proposals.submit();
         }
         // The regions wait for their Raft rounds at the same time.
-        List<RoundTrips> forks = parts.stream().map(_ -> RoundTrips.fork()).toList();
+        List<Trace> forks = parts.stream().map(_ -> Trace.current().fork()).toList();
         List<RegionReply> slowReplies = Parallel.all(env, "region-call", THREADS_MAX, slow);
         List<RegionReply> replies = new ArrayList<>(parts.size());
         int nextSlow = 0;
@@ -48,7 +48,7 @@ record CallBatch(RegionStore store, ReplicaContext context) {
             Supplier<RegionReply> staged = parts.get(i).staged;
             replies.add(staged == null ? slowReplies.get(nextSlow++) : forks.get(i).call(staged));
         }
-        forks.forEach(RoundTrips::join);
+        forks.forEach(Trace::join);
         return replies;
     }
 

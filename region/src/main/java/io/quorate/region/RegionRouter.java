@@ -11,9 +11,11 @@ import io.quorate.common.env.Parallel;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Slack;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
+import io.quorate.common.trace.Step;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.admission.WriteAdmission;
 import io.quorate.region.admission.WriteCost;
@@ -43,6 +45,7 @@ import io.quorate.region.route.LocalRegions;
 import io.quorate.region.route.RegionFinder;
 import io.quorate.region.route.RegionServices;
 import io.quorate.region.route.RegionSurvey;
+import io.quorate.region.route.RequestSteps;
 import io.quorate.region.route.RouteCache;
 import io.quorate.region.split.PreSplitter;
 import io.quorate.tso.api.Timestamp;
@@ -234,10 +237,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
     @Override
     public SendResult readNearby(
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
-        RegionReply reply =
-                local == null
-                        ? null
-                        : local.readHere(key, request, Math.min(timeoutNanos, FOLLOWER_NANOS));
+        RegionReply reply = local == null ? null : readHere(local, key, request, timeoutNanos);
         if (reply instanceof RegionError.KeyNotInRegion outside) {
             cache.learn(outside.region(), null);
             return new SendResult.Regroup();
@@ -246,6 +246,20 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         return reply instanceof RegionReply.Answer answer && answer.error() == null
                 ? new SendResult.Answered(answer)
                 : send(key, timeoutNanos, request);
+    }
+
+    private @Nullable RegionReply readHere(
+            LocalRegions regions,
+            ByteSlice key,
+            Function<RegionHeader, RegionRequest> request,
+            long timeoutNanos) {
+        Trace trace = Trace.current();
+        long mark = trace.begin(env);
+        try {
+            return regions.readHere(key, request, Math.min(timeoutNanos, FOLLOWER_NANOS));
+        } finally {
+            trace.end(env, mark, Step.READ, "local replica");
+        }
     }
 
     @Override
@@ -435,14 +449,24 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
 
         private CallResult<List<RegionReply>> send(List<RegionCall> calls, long timeoutNanos) {
             long tryNanos = Math.min(timeoutNanos, TRY_NANOS);
-            return local != null && target.equals(env.node())
-                    ? new CallResult.Answered<>(local.executeAll(calls, tryNanos))
-                    : env.network()
-                            .call(
-                                    target,
-                                    RegionServices.BATCH,
-                                    calls,
-                                    Slack.shortenIfSilent(env, target, tryNanos));
+            Trace trace = Trace.current();
+            long mark = trace.begin(env);
+            try {
+                return local != null && target.equals(env.node())
+                        ? new CallResult.Answered<>(local.executeAll(calls, tryNanos))
+                        : env.network()
+                                .call(
+                                        target,
+                                        RegionServices.BATCH,
+                                        calls,
+                                        Slack.shortenIfSilent(env, target, tryNanos));
+            } finally {
+                trace.end(
+                        env,
+                        mark,
+                        RequestSteps.stepOf(calls.getFirst().request()),
+                        trace.recordsSpans() ? calls.size() + " regions" : "");
+            }
         }
 
         private static CallResult<RegionReply> partOf(
@@ -480,6 +504,9 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         private boolean bringsData;
         private boolean commitsAtOnce;
 
+        /// Null until a region is found.
+        private @Nullable RegionRequest lastSent;
+
         /// Those that could not help, since the last pause.
         private final List<NodeId> helpless = new ArrayList<>(0);
 
@@ -497,7 +524,17 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         }
 
         SendResult run() {
-            return runFrom(tryAgain());
+            Trace trace = Trace.current();
+            long mark = trace.begin(env);
+            try {
+                return runFrom(tryAgain());
+            } finally {
+                if (lastSent == null) {
+                    trace.end(env, mark, Step.READ, why);
+                } else {
+                    trace.end(env, mark, RequestSteps.stepOf(lastSent), lastSent.header().region());
+                }
+            }
         }
 
         /// Goes on after a first try that was part of a [Batch]. The timeout starts again: the task may have waited for a
@@ -609,6 +646,8 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
             RegionDescriptor region = route.region();
             RegionCall call = request.apply(new RegionHeader(region.id(), region.epoch()));
             RegionRequest toSend = call.request();
+            lastSent = toSend;
+            RequestSteps.noteLocking(toSend);
             bringsData =
                     toSend instanceof RegionRequest.Prewrite
                             || toSend instanceof RegionRequest.Ingest

@@ -4,7 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Trace;
 
 /// A call somebody waits for. The first outcome counts; what comes after the caller's patience ended
 /// is ignored.
@@ -13,7 +13,7 @@ final class PendingCall<R> {
     private final Priority priority = Priority.current();
     private final Promise<CallResult<R>> result = new Promise<>();
     private final Cancellation handling = new Cancellation();
-    private final RoundTrips roundTrips = new RoundTrips();
+    private final Trace trace = new Trace(Trace.current().levelOfCalls());
 
     PendingCall(SimPort caller) {
         this.caller = caller;
@@ -36,9 +36,9 @@ final class PendingCall<R> {
         return handling;
     }
 
-    /// What its handler waited for.
-    RoundTrips roundTrips() {
-        return roundTrips;
+    /// That of its handler.
+    Trace trace() {
+        return trace;
     }
 
     void answered(R reply) {

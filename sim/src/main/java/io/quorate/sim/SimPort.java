@@ -3,7 +3,7 @@ package io.quorate.sim;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Trace;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -69,7 +69,9 @@ final class SimPort implements Network {
         network.request(to, service, request, call);
         CallResult<R> result =
                 Network.await(env, call.result(), timeoutNanos, () -> network.giveUp(to, call));
-        RoundTrips.add(call.roundTrips().count());
+        if (result instanceof CallResult.Answered<R>) {
+            Trace.current().addReply(env, call.trace().roundTrips(), call.trace().report());
+        }
         return result != null
                 ? result
                 : new CallResult.NoAnswer<>("no answer from " + to + " in time");
@@ -97,7 +99,7 @@ final class SimPort implements Network {
                                     () ->
                                             call.handling()
                                                     .call(env, () -> handler.handle(from, request));
-                            R reply = call.roundTrips().call(handling);
+                            R reply = call.trace().call(handling);
                             unanswered.remove(call);
                             network.reply(node(), service, reply, call);
                         });

@@ -3,7 +3,9 @@ package io.quorate.tso;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.trace.Step;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -43,8 +45,14 @@ final class OracleClient implements TimestampOracle, OracleContact {
 
     @Override
     public Timestamp next() {
-        SharedRounds.Share<Drawn> share =
-                channel.isLedHere() ? new SharedRounds.Share<>(draw(1, 0), 0) : rounds.join();
+        Trace trace = Trace.current();
+        long mark = trace.begin(env);
+        SharedRounds.Share<Drawn> share;
+        try {
+            share = channel.isLedHere() ? new SharedRounds.Share<>(draw(1, 0), 0) : rounds.join();
+        } finally {
+            trace.end(env, mark, Step.TIMESTAMP);
+        }
         if (share == null) {
             throw Cancellation.error();
         }

@@ -3,7 +3,10 @@ package io.quorate.txn;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Demotion;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.trace.Step;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
@@ -355,6 +358,20 @@ final class PercolatorTransaction implements InternalTransaction {
     @Override
     public Timestamp commit(Supplier<Timestamp> maxCommit) {
         lifetime.checkRunning();
+        if (!hasWrites()) {
+            return commitOrRollBack(maxCommit);
+        }
+        Env env = parts.services().env();
+        Trace trace = Trace.current();
+        long mark = trace.begin(env);
+        try {
+            return commitOrRollBack(maxCommit);
+        } finally {
+            trace.end(env, mark, Step.COMMIT);
+        }
+    }
+
+    private Timestamp commitOrRollBack(Supplier<Timestamp> maxCommit) {
         try {
             ReferenceCommit.prepare(parts, redefined);
             return locks.references().commit(maxCommit, hasWrites(), end::commit);

@@ -6,8 +6,8 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
-import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Slack;
+import io.quorate.common.env.Trace;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -68,7 +68,7 @@ public record Broadcast<Q, R>(
                         done.complete(true);
                     }
                 };
-        List<RoundTrips> forks = new ArrayList<>();
+        List<Trace> forks = new ArrayList<>();
         requests.forEach((node, request) -> {
             if (!node.equals(env.node())) {
                 forks.add(start(() -> exchange.accept(node, request)));
@@ -80,13 +80,13 @@ public record Broadcast<Q, R>(
         }
         if (!forks.isEmpty()) {
             done.await(env, deadlineNanos - env.clock().nanos());
-            forks.forEach(RoundTrips::join);
+            forks.forEach(Trace::join);
         }
         return new TreeMap<>(replies);
     }
 
-    private RoundTrips start(Runnable exchange) {
-        RoundTrips fork = RoundTrips.fork();
+    private Trace start(Runnable exchange) {
+        Trace fork = Trace.current().fork();
         env.tasks().start(service.name(), Cancellation.shared(env, () -> fork.run(exchange)));
         return fork;
     }

@@ -147,7 +147,7 @@ public final class Cancellation {
             return true;
         }
         Promise<Optional<RuntimeException>> end = new Promise<>();
-        RoundTrips fork = RoundTrips.fork();
+        Trace fork = Trace.current().fork();
         env.tasks()
                 .start(
                         name,

@@ -54,7 +54,7 @@ public interface Network {
 
     /// Calls another node, or this one, and waits at most `timeoutNanos`. Where the caller's work is
     /// [cancelled][Cancellation] the handler's is too, if word gets there, and has a moment left to answer. The
-    /// [RoundTrips] that the handler waited for are added to the caller's.
+    /// handler's [Trace] is added to the caller's.
     <Q, R> CallResult<R> call(NodeId to, Service<Q, R> service, Q request, long timeoutNanos);
 
     /// Whether calls run their handlers on the caller's thread, and so cost no round trip.

@@ -27,10 +27,10 @@ public final class Parallel {
         work.forEach(task -> slots.add(new Slot<>(task)));
         AtomicInteger next = new AtomicInteger();
         int helpers = Math.min(width, work.size()) - 1;
-        List<Promise<RoundTrips>> ended = new ArrayList<>();
+        List<Promise<Trace>> ended = new ArrayList<>();
         for (int i = 0; i < helpers; i++) {
-            RoundTrips fork = RoundTrips.fork();
-            Promise<RoundTrips> end = new Promise<>();
+            Trace fork = Trace.current().fork();
+            Promise<Trace> end = new Promise<>();
             ended.add(end);
             env.tasks()
                     .start(

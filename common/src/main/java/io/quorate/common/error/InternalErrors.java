@@ -32,6 +32,15 @@ public final class InternalErrors {
         };
     }
 
+    /// The SQLSTATE that [#ofStatement] will give the failure.
+    public static String sqlStateOf(Throwable failure) {
+        return switch (failure) {
+            case QuorateException expected -> expected.sqlState();
+            case StackOverflowError _ -> ErrorCode.STATEMENT_TOO_COMPLEX.sqlState();
+            default -> ErrorCode.INTERNAL_ERROR.sqlState();
+        };
+    }
+
     /// False for what a statement may run into by itself.
     public static boolean isBug(Throwable failure) {
         return !(failure instanceof QuorateException || failure instanceof StackOverflowError);

@@ -28,6 +28,7 @@ public enum ClusterFeature {
     LONG_TERMS(5, "an inverted index with long terms"),
     VECTOR_INDEXES(5, "a vector index"),
     COMMIT_NOTICES(5, "a notice of a commit"),
+    TRACES(5, "a call that asks for the trace of its handler"),
     ANNOUNCED_ROWS(5, "an announcement of a schema version with its rows"),
     COMPUTED_ORDER(5, "a fragment that orders rows by a computed value"),
     LOCK_WAIT_OPTIONS(5, "a lock request that skips rows or renews its wait"),

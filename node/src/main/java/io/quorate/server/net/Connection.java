@@ -7,6 +7,7 @@ import io.quorate.common.env.Network;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Trace;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -43,7 +44,7 @@ final class Connection {
         if (!channel.isActive()) {
             answer.complete(new CallResult.NoAnswer<>("connection to " + peer + " closed"));
         }
-        outbox.send(new Frame.Call(callId, service, request));
+        outbox.send(new Frame.Call(callId, service, Trace.current().levelOfCalls(), request));
         CallResult<Frame.Reply> result =
                 Network.await(
                         env,

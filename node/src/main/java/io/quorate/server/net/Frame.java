@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Priority;
+import io.quorate.common.trace.TraceLevel;
 
 /// One message between processes: four bytes of length, one of kind, then the fields.
 sealed interface Frame {
@@ -41,10 +42,20 @@ sealed interface Frame {
     /// The answer to an unacceptable hello, and the last frame of its connection.
     record Refused(String reason) implements Frame {}
 
-    record Call(long id, String service, ByteSlice request) implements Frame {}
+    /// @param level what the handler is to collect
+    record Call(long id, String service, TraceLevel level, ByteSlice request) implements Frame {
+        Call(long id, String service, ByteSlice request) {
+            this(id, service, TraceLevel.ROUND_TRIPS, request);
+        }
+    }
 
     /// @param roundTrips that the handler waited for
-    record Reply(long id, long roundTrips, ByteSlice reply) implements Frame {}
+    /// @param trace the handler's encoded report; empty if it has none
+    record Reply(long id, long roundTrips, ByteSlice trace, ByteSlice reply) implements Frame {
+        Reply(long id, long roundTrips, ByteSlice reply) {
+            this(id, roundTrips, ByteSlice.EMPTY, reply);
+        }
+    }
 
     /// The call got no answer, and will not.
     record Failed(long id, String why, boolean ran) implements Frame {}
@@ -102,9 +113,20 @@ sealed interface Frame {
                 out.putString(refused.reason());
             }
             case Call call -> {
-                out.putByte(1);
+                out.putByte(
+                        switch (call.level()) {
+                            case ROUND_TRIPS -> 1;
+                            case BREAKDOWN -> 7;
+                            case SPANS -> 8;
+                        });
                 out.putVarLong(call.id());
                 out.putString(call.service());
+            }
+            case Reply reply when !reply.trace().isEmpty() -> {
+                out.putByte(9);
+                out.putVarLong(reply.id());
+                out.putVarLong(reply.roundTrips());
+                out.putBytes(reply.trace());
             }
             case Reply reply -> {
                 out.putByte(reply.roundTrips() == 0 ? 2 : 6);
@@ -162,6 +184,18 @@ sealed interface Frame {
             case 4 -> new Message(in.getString(), in.getRaw(in.remaining()));
             case 5 -> new Refused(in.getString());
             case 6 -> new Reply(in.getVarLong(), in.getVarLong(), in.getRaw(in.remaining()));
+            case 7, 8 ->
+                    new Call(
+                            in.getVarLong(),
+                            in.getString(),
+                            kind == 7 ? TraceLevel.BREAKDOWN : TraceLevel.SPANS,
+                            in.getRaw(in.remaining()));
+            case 9 ->
+                    new Reply(
+                            in.getVarLong(),
+                            in.getVarLong(),
+                            in.getBytes(),
+                            in.getRaw(in.remaining()));
             default -> throw new CorruptBytes("frame kind " + kind);
         };
     }

@@ -94,7 +94,7 @@ public final class GuestCall {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         while (true) {
             switch (read(in)) {
-                case Frame.Reply(long id, _, ByteSlice reply) when id == CALL_ID -> {
+                case Frame.Reply(long id, _, _, ByteSlice reply) when id == CALL_ID -> {
                     return new Answered<>(service.replies().read(new ByteReader(reply)));
                 }
                 case Frame.Failed failed when failed.id() == CALL_ID -> {

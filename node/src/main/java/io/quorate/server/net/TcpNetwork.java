@@ -21,8 +21,9 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Trace;
 import io.quorate.common.env.scheduler.Scheduler;
+import io.quorate.common.trace.TraceReport;
 import io.quorate.pgwire.EventLoops;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -236,8 +237,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
         return switch (peer.call(env(), service.name(), bytes, timeoutNanos)) {
             case CallResult.Answered<Frame.Reply>(Frame.Reply reply) -> {
                 noteReply(to, reply);
-                RoundTrips.add(reply.roundTrips());
-                yield decodeReply(service, reply.reply());
+                yield decodeReply(service, reply);
             }
             case CallResult.NotSent<Frame.Reply> notSent -> new CallResult.NotSent<>(notSent.why());
             case CallResult.NoAnswer<Frame.Reply> none -> new CallResult.NoAnswer<>(none.why());
@@ -333,9 +333,12 @@ public final class TcpNetwork implements Network, AutoCloseable {
         return true;
     }
 
-    private static <R> CallResult<R> decodeReply(Service<?, R> service, ByteSlice reply) {
+    private <R> CallResult<R> decodeReply(Service<?, R> service, Frame.Reply reply) {
         try {
-            return new CallResult.Answered<>(decode(service.replies(), reply));
+            TraceReport report =
+                    reply.trace().isEmpty() ? null : decode(TraceReport.CODEC, reply.trace());
+            Trace.current().addReply(env(), reply.roundTrips(), report);
+            return new CallResult.Answered<>(decode(service.replies(), reply.reply()));
         } catch (RuntimeException failure) {
             log.error("unreadable reply service={}", service.name(), failure);
             return new CallResult.NoAnswer<>("unreadable reply: " + failure.getMessage());
@@ -508,17 +511,25 @@ public final class TcpNetwork implements Network, AutoCloseable {
 
         private Frame reply(Served<?, ?> target, Frame.Call call) {
             try {
-                RoundTrips waited = new RoundTrips();
-                ByteSlice reply = waited.call(() -> target.answer(sender, call.request()));
+                Trace trace = new Trace(call.level());
+                ByteSlice reply = trace.call(() -> target.answer(sender, call.request()));
                 return isOversized(call.service(), reply)
                         ? new Frame.Failed(call.id(), OVERSIZED, true)
-                        : new Frame.Reply(call.id(), waited.count(), reply);
+                        : new Frame.Reply(
+                                call.id(), trace.roundTrips(), reportBeside(reply, trace), reply);
             } catch (RuntimeException | StackOverflowError failure) {
                 if (!Cancellation.isCauseOf(failure)) {
                     log.error("handler failed service={}", call.service(), failure);
                 }
                 return new Frame.Failed(call.id(), "%.1000s".formatted(failure), true);
             }
+        }
+
+        /// Empty if there is nothing to report, or if the reply leaves no room in its frame.
+        private static ByteSlice reportBeside(ByteSlice reply, Trace trace) {
+            TraceReport report = trace.report();
+            ByteSlice bytes = report == null ? ByteSlice.EMPTY : encode(TraceReport.CODEC, report);
+            return bytes.length() <= PAYLOAD_BYTES_MAX - reply.length() ? bytes : ByteSlice.EMPTY;
         }
 
         private void giveUp(long callId) {

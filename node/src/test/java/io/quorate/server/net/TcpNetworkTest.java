@@ -16,9 +16,11 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
-import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.env.Trace;
 import io.quorate.common.env.Turns;
+import io.quorate.common.trace.SpanBuffer;
+import io.quorate.common.trace.TraceLevel;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -373,13 +375,37 @@ final class TcpNetworkTest {
         called.serve(
                 Echo.SERVICE,
                 (_, request) -> {
-                    RoundTrips.add(3);
+                    Trace.current().addRoundTrips(3);
                     return request;
                 });
 
-        RoundTrips waited = new RoundTrips();
+        Trace waited = new Trace(TraceLevel.ROUND_TRIPS);
         assertThat(waited.call(() -> call(caller))).isEqualTo(new CallResult.Answered<>(7L));
-        assertThat(waited.count()).isEqualTo(3);
+        assertThat(waited.roundTrips()).isEqualTo(3);
+    }
+
+    @Test
+    void aReplyCarriesItsHandlersTraceOnlyIfAllNodesCanReadThat() throws IOException {
+        TcpNetwork called = open(CALLED, CLUSTER, Map.of());
+        TcpNetwork caller = open(CALLER, CLUSTER, Map.of(CALLED, at(called)));
+        called.serve(
+                Echo.SERVICE,
+                (_, request) -> {
+                    Trace.current().addRoundTrips(1);
+                    Trace.current().addKeysRead(Trace.current().recordsSpans() ? 50 : 5);
+                    return request;
+                });
+        Trace trace = new Trace(TraceLevel.BREAKDOWN);
+
+        trace.call(() -> call(caller));
+        assertThat(trace.take().keysRead()).isEqualTo(5);
+        trace.recordInto(new SpanBuffer());
+        trace.call(() -> call(caller));
+        assertThat(trace.take().keysRead()).isEqualTo(50);
+        trace.setPropagated(false);
+        trace.call(() -> call(caller));
+        assertThat(trace.take().keysRead()).isZero();
+        assertThat(trace.roundTrips()).isEqualTo(3);
     }
 
     /// Sends the hello of another release and a call.

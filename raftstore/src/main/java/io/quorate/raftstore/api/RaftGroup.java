@@ -34,6 +34,11 @@ public interface RaftGroup {
         return null;
     }
 
+    /// How much of the time since `sinceNanos` an entry that has just been applied waited for this store's disk; 0 if that is unknown.
+    default long diskWaitNanos(long index, long sinceNanos) {
+        return 0;
+    }
+
     /// Proposes another membership, if this replica leads in exactly `expectedTerm`. Completes when the
     /// change took effect here; one of several members then still passes through a time in which the
     /// old and the new voters must agree, seen in [#status()]. Refused as

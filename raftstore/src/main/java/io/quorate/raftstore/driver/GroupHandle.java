@@ -5,7 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Trace;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
@@ -17,6 +17,7 @@ import io.quorate.raftstore.api.ReadResult;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.raftstore.liveness.Lease;
+import io.quorate.raftstore.log.RecentSyncs;
 import io.quorate.raftstore.placement.LocalGroup;
 import io.quorate.raftstore.wire.SnapshotOrder;
 import java.util.Optional;
@@ -43,6 +44,7 @@ public final class GroupHandle implements LocalGroup {
     private volatile @Nullable Lease lease;
     private volatile @Nullable TransferRequest transferRequest;
     private final LongAdder reads = new LongAdder();
+    private final RecentSyncs syncs = new RecentSyncs();
 
     GroupHandle(Replica replica, RaftLoop loop, Replica.Surroundings around, GroupStatus status) {
         this.replica = replica;
@@ -55,6 +57,15 @@ public final class GroupHandle implements LocalGroup {
 
     Replica replica() {
         return replica;
+    }
+
+    RecentSyncs syncs() {
+        return syncs;
+    }
+
+    @Override
+    public long diskWaitNanos(long index, long sinceNanos) {
+        return syncs.waitNanos(index, sinceNanos);
     }
 
     @Override
@@ -85,7 +96,7 @@ public final class GroupHandle implements LocalGroup {
 
     private Promise<ReadResult> read(boolean anywhere) {
         Promise<ReadResult> promise = new Promise<>();
-        RoundTrips.add(status.voters().size() > 1 ? 1 : 0);
+        Trace.current().addRoundTrips(status.voters().size() > 1 ? 1 : 0);
         loop.post(new LoopEvent.ReadAsked(replica, anywhere, promise));
         if (loop.isStopped()) {
             promise.complete(new ReadResult.NotLeader(null));

@@ -5,6 +5,7 @@ import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.Tasks;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.liveness.Probe;
+import io.quorate.raftstore.log.EntriesItem;
 import io.quorate.raftstore.log.LogBatch;
 import io.quorate.raftstore.log.RaftLog;
 import java.util.ArrayDeque;
@@ -69,6 +70,7 @@ public final class LogWriter {
     private long operationsSeen;
 
     private long lastSyncNanos;
+    private long lastWriteDurationNanos;
     private long lastTidyNanos;
     private long lastReleaseNanos;
     private boolean stopping;
@@ -261,12 +263,14 @@ public final class LogWriter {
         List<WriteTask> tasks = takeTasks();
         LogBatch batch = new LogBatch();
         tasks.forEach(task -> batch.addAll(task.batch()));
+        long beganNanos = env.clock().nanos();
         stalled = !batch.isEmpty() && !log.write(batch);
         if (stalled) {
             tasks.reversed().forEach(waiting::addFirst);
         } else {
             if (!batch.isEmpty()) {
                 lastSyncNanos = env.clock().nanos();
+                noteSync(tasks, lastSyncNanos - beganNanos);
             }
             Mail promises = new Mail();
             tasks.forEach(task -> promises.addAll(task.promises()));
@@ -278,6 +282,24 @@ public final class LogWriter {
         }
         tidyUp();
         log.holdingUp().forEach(heldUpBy);
+    }
+
+    private void noteSync(List<WriteTask> tasks, long durationNanos) {
+        for (WriteTask task : tasks) {
+            for (WriteTask.Release release : task.releases()) {
+                EntriesItem entries = release.entries();
+                if (entries != null && !entries.isCopy()) {
+                    release.replica()
+                            .handle()
+                            .syncs()
+                            .add(
+                                    entries.firstIndex(),
+                                    lastSyncNanos,
+                                    lastWriteDurationNanos + durationNanos);
+                }
+            }
+        }
+        lastWriteDurationNanos = durationNanos;
     }
 
     /// The tasks of the next write. Small and bulk tasks each have a budget, so small ones overtake the bulk tasks of other

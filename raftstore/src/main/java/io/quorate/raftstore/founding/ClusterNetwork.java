@@ -4,8 +4,8 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Slack;
+import io.quorate.common.env.Trace;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -59,7 +59,13 @@ final class ClusterNetwork implements Network {
                     if (!from.equals(self)) {
                         served.increment();
                     }
-                    return handler.handle(from, request);
+                    Trace trace = Trace.current();
+                    trace.openSpan(env);
+                    try {
+                        return handler.handle(from, request);
+                    } finally {
+                        trace.closeSpan(env, "serve", service.name());
+                    }
                 });
     }
 
@@ -89,12 +95,18 @@ final class ClusterNetwork implements Network {
 
     private <Q, R> CallResult<R> transmit(
             NodeId to, Service<Q, R> service, Q request, long timeoutNanos) {
+        Trace trace = Trace.current();
         if (!to.equals(self)) {
             calls.increment();
             counterOf(sentByService, service).increment();
-            RoundTrips.add(outer.isDirect() ? 0 : 1);
+            trace.addRoundTrips(outer.isDirect() ? 0 : 1);
         }
-        return outer.call(to, own(service), request, Slack.stretchFor(env, to, timeoutNanos));
+        trace.openSpan(env);
+        try {
+            return outer.call(to, own(service), request, Slack.stretchFor(env, to, timeoutNanos));
+        } finally {
+            trace.closeSpan(env, "call", service.name());
+        }
     }
 
     @Override

@@ -40,7 +40,7 @@ public final class EntriesItem implements LogBatch.GroupItem {
         return group;
     }
 
-    boolean isCopy() {
+    public boolean isCopy() {
         return copy;
     }
 
@@ -57,7 +57,7 @@ public final class EntriesItem implements LogBatch.GroupItem {
         return entries;
     }
 
-    long firstIndex() {
+    public long firstIndex() {
         return entries.getFirst().index();
     }
 

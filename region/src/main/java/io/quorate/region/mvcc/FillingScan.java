@@ -2,6 +2,7 @@ package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Trace;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RowPrograms;
@@ -36,6 +37,7 @@ final class FillingScan {
     private boolean wantsMore = true;
     private boolean isInTime = true;
     private int work;
+    private int keysRead;
 
     /// @param scan at `read`, of a range that contains this one; it has not passed the start
     FillingScan(
@@ -74,6 +76,7 @@ final class FillingScan {
                 fill.keep(entry);
             }
         }
+        Trace.current().addKeysRead(keysRead);
         return new ProgramFeed.Fed(blocking, blocking == null ? at : null, work);
     }
 
@@ -121,6 +124,7 @@ final class FillingScan {
         }
         int cost = keys + (int) (bytes / ProgramFeed.BYTES_PER_KEY);
         work += cost;
+        keysRead += keys;
         ByteSlice next = wantsMore && following == null ? null : key.successor();
         if (caches && fill.isWorth(cost)) {
             RowPrograms.Memo memo = outdated == null ? run.memo(null) : run.memoReplacing(outdated);

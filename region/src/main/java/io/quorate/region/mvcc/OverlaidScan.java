@@ -1,6 +1,7 @@
 package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Trace;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply.KeyValue;
@@ -82,6 +83,7 @@ final class OverlaidScan {
                     return new ProgramFeed.Fed(place.blocking(), null, keysMax);
                 }
                 ByteSlice value = place.value();
+                Trace.current().addKeysRead(1);
                 if (value != null && !run.take(place.key(), value)) {
                     return new ProgramFeed.Fed(null, place.key().successor(), keysMax);
                 }

@@ -1,6 +1,7 @@
 package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Trace;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RowPrograms;
@@ -132,6 +133,7 @@ public final class ProgramFeed {
             if (recall == Recall.UNABLE) {
                 return null;
             }
+            Trace.current().addKeysRead(cached.rows());
             fill.use(cached);
             wantsMore = recall == Recall.MORE;
             return new Fed(null, null, work);
@@ -155,6 +157,7 @@ public final class ProgramFeed {
             return null;
         }
         fill.use(cached);
+        Trace.current().addKeysRead(stale.size());
         int row = cached.rowsBefore(part.start());
         for (int i = 0; i < stale.size(); i++) {
             ByteSlice key = stale.get(i);
@@ -172,6 +175,7 @@ public final class ProgramFeed {
     }
 
     private boolean recall(RowPrograms.Memo memo, int from, int to) {
+        Trace.current().addKeysRead(to - from);
         return from == to || run.recall(memo, from, to) == Recall.MORE;
     }
 

@@ -3,7 +3,9 @@ package io.quorate.region.replica;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Trace;
 import io.quorate.common.internal.Deadline;
+import io.quorate.common.trace.Wait;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.Mutation;
@@ -153,7 +155,7 @@ final class LockWaiting {
                         }
                         turnAt = null;
                         latch = null;
-                        switch (await(waiter, work.header(), limit)) {
+                        switch (awaitTraced(locked.lock(), waiter, work.header(), limit)) {
                             case null -> {
                                 if (Cancellation.isWanted()) {
                                     return blocked.apply(locked.lock());
@@ -190,6 +192,16 @@ final class LockWaiting {
             wake = waiter.wake().peek();
         }
         return wake == null && stale != null ? new Wake.Rerouted(stale) : wake;
+    }
+
+    private @Nullable Wake awaitTraced(
+            LockInfo lock, LockWaiters.Waiter waiter, RegionHeader header, WaitLimit limit) {
+        int others = Math.max(0, waiters.queueLength(lock.key()) - 1);
+        Trace trace = Trace.current();
+        long mark = trace.begin(context.env());
+        Wake wake = await(waiter, header, limit);
+        trace.endWait(context.env(), mark, Wait.forRow(lock.key(), lock.start().value(), others));
+        return wake;
     }
 
     /// How long one request may wait in the queues of rows.

@@ -4,7 +4,9 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Slack;
+import io.quorate.common.env.Trace;
 import io.quorate.common.internal.Deadline;
+import io.quorate.common.trace.Wait;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.region.api.CommitProtocol;
@@ -173,15 +175,22 @@ final class ReadPipeline {
                 break;
             }
             long waitNanos = isOverdue(lock) ? 0 : leftNanos;
-            if (leftNanos <= 0
-                    || !machine.lockRemovals()
-                            .await(context.env(), lock, term.decided(), waitNanos)) {
+            if (leftNanos <= 0 || !awaitRemoval(lock, term, waitNanos)) {
                 context.overdueNotices().add(lock.start());
                 break;
             }
             reply = read.get();
         }
         return reply;
+    }
+
+    private boolean awaitRemoval(LockInfo lock, Leadership.Term term, long waitNanos) {
+        Env env = context.env();
+        Trace trace = Trace.current();
+        long mark = trace.begin(env);
+        boolean isRemoved = machine.lockRemovals().await(env, lock, term.decided(), waitNanos);
+        trace.endWait(env, mark, Wait.forRow(lock.key(), lock.start().value(), 0));
+        return isRemoved;
     }
 
     /// Whether the lock's notice is probably lost.
@@ -603,7 +612,11 @@ final class ReadPipeline {
         }
         guard.read(read);
         for (var ahead = obstacle.get(); ahead != null; ahead = obstacle.get()) {
-            if (ahead.gone().await(env, deadline.leftNanos()) == null) {
+            Trace trace = Trace.current();
+            long mark = trace.begin(env);
+            boolean isGone = ahead.gone().await(env, deadline.leftNanos()) != null;
+            trace.endWait(env, mark, Wait.forLatch(ahead.onlyKey(), 0));
+            if (!isGone) {
                 return new RegionError.ServerBusy("a commit under way takes too long");
             }
         }

@@ -6,11 +6,12 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
-import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Slack;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Deadline;
+import io.quorate.common.trace.Step;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
@@ -574,9 +575,23 @@ final class WritePipeline {
             return replyAfter(proposed.fate(), judged);
         }
 
+        /// Null if the time is up first.
+        private @Nullable ProposeResult awaitRound(Promise<ProposeResult> proposal) {
+            Env env = context.env();
+            Trace trace = Trace.current();
+            trace.addRoundTrips(group.status().voters().size() > 1 ? 1 : 0);
+            long mark = trace.begin(env);
+            long beganNanos = env.clock().nanos();
+            ProposeResult result = proposal.await(env, deadline.leftNanos());
+            if (result instanceof ProposeResult.Applied applied) {
+                trace.addDiskWait(env, group.diskWaitNanos(applied.index(), beganNanos));
+            }
+            trace.end(env, mark, Step.RAFT, header.region());
+            return result;
+        }
+
         private RegionReply replyAfter(Promise<ProposeResult> proposal, Judged judged) {
-            RoundTrips.add(group.status().voters().size() > 1 ? 1 : 0);
-            return switch (proposal.await(context.env(), deadline.leftNanos())) {
+            return switch (awaitRound(proposal)) {
                 case null -> new RegionError.Undetermined();
                 case ProposeResult.Applied applied -> replyAfter(applied, judged);
                 case ProposeResult.NotLeader notLeader ->

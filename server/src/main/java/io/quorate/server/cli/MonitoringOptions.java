@@ -8,9 +8,11 @@ import io.quorate.server.console.Site;
 import io.quorate.server.logging.ProcessLog;
 import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.node.QuorateNode;
+import io.quorate.server.tracing.OtlpExporter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
-/// The HTTP port and the log, for the commands that run nodes.
+/// The HTTP port, the log and the export of traces, for the commands that run nodes.
 final class MonitoringOptions {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9}) ?(ms|s|min)?");
 
@@ -64,6 +66,15 @@ final class MonitoringOptions {
             defaultValue = "text")
     private String logFormat = "text";
 
+    @Option(
+            names = "--otlp-endpoint",
+            paramLabel = "URL",
+            description = "export traces to this OpenTelemetry collector, by OTLP over HTTP")
+    private @Nullable URI otlpEndpoint;
+
+    /// Null until a node exports traces.
+    private @Nullable OtlpExporter exporter;
+
     /// Null inside an application that has another logging library.
     private @Nullable ProcessLog log;
 
@@ -91,6 +102,13 @@ final class MonitoringOptions {
     /// @param reserved the process's other ports
     void check(int nodes, Collection<Integer> reserved) {
         slowMillis();
+        if (otlpEndpoint != null
+                && (otlpEndpoint.getHost() == null
+                        || otlpEndpoint.getUserInfo() != null
+                        || !String.valueOf(otlpEndpoint.getScheme()).matches("https?"))) {
+            throw new IllegalStateException(
+                    "--otlp-endpoint is a URL without a user, such as http://localhost:4318");
+        }
         for (String name : allowedHosts) {
             if (!name.matches("[\\w.-]+")) {
                 throw new IllegalStateException(
@@ -142,7 +160,21 @@ final class MonitoringOptions {
     void configure(QuorateNode node) {
         node.logStatementsSlowerThan(slowMillis());
         if (log != null) {
+            log.showStatementSamples();
             node.monitor().sql().onLogLevel(log::setLevel);
+        }
+        if (otlpEndpoint != null) {
+            if (exporter == null) {
+                exporter = new OtlpExporter(otlpEndpoint);
+            }
+            node.monitor().sql().exportTracesTo(exporter::export);
+        }
+    }
+
+    /// After the nodes have stopped.
+    void close() {
+        if (exporter != null) {
+            exporter.close();
         }
     }
 

@@ -232,6 +232,7 @@ final class NodeCommand implements Callable<Integer> {
                     node.close();
                     addresses.close();
                     network.close();
+                    monitoring.close();
                 });
     }
 

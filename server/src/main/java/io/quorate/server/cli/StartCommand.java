@@ -100,6 +100,7 @@ final class StartCommand implements Callable<Integer> {
                 () -> {
                     consoles.forEach(HttpPort::close);
                     cluster.close();
+                    monitoring.close();
                 };
         try {
             cluster.nodes().forEach(security::setPassword);

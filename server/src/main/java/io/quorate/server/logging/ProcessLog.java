@@ -19,6 +19,11 @@ public final class ProcessLog {
     private final Logger quorate = context.getLogger("io.quorate");
     private final @Nullable Level configured = quorate.getLevel();
 
+    /// Writes the samples of slow and failed statements, whatever the level.
+    public void showStatementSamples() {
+        context.getLogger("io.quorate.statements").setLevel(Level.INFO);
+    }
+
     /// @param level null for the level that the process started with
     public void setLevel(org.slf4j.event.@Nullable Level level) {
         quorate.setLevel(level == null ? configured : Level.toLevel(level.name()));

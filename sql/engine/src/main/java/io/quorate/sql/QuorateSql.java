@@ -53,6 +53,7 @@ import io.quorate.sql.internal.LoginLog;
 import io.quorate.sql.internal.ProcessIds;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.internal.replication.Publisher;
+import io.quorate.sql.internal.trace.TransactionTrace;
 import io.quorate.sql.lock.ReferenceTableLocks;
 import io.quorate.sql.monitor.ClusterEvents;
 import io.quorate.sql.optimize.Planner;
@@ -90,7 +91,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /// The SQL engine of a node.
-public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseable {
+public final class QuorateSql
+        implements SqlEngine, LoginLog.Source, TransactionTrace.Source, AutoCloseable {
     /// The database that a cluster begins with.
     public static final String DATABASE = DatabaseDescriptor.FIRST_NAME;
 
@@ -220,6 +222,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                         planner,
                         limits,
                         logSettings,
+                        this::currentCatalog,
                         events,
                         new ClusterSessions(env, meta::nodes, new OwnSessions()),
                         this::freeProcessId,
@@ -422,6 +425,12 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
     @Override
     public LoginLog loginLog() {
         return new LoginAudit(services.logSettings(), schemas::catalog);
+    }
+
+    /// For Quorate's own modules, as [#loginLog].
+    @Override
+    public void exportTracesTo(Consumer<TransactionTrace> exporter) {
+        services.monitor().exportTracesTo(exporter);
     }
 
     /// Deletes what queries of an earlier process left, and starts the engine's components. [#close] stops them in the reverse

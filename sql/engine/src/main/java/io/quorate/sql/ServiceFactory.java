@@ -9,6 +9,7 @@ import io.quorate.sql.backup.DrivenJobs;
 import io.quorate.sql.backup.SchemaSessions;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
@@ -48,6 +49,8 @@ import io.quorate.sql.system.TableRegionsView;
 import io.quorate.sql.system.TableSizesView;
 import io.quorate.sql.system.replication.SlotViews;
 import io.quorate.sql.system.replication.SubscriptionViews;
+import io.quorate.sql.system.trace.SlowStatementViews;
+import io.quorate.sql.system.trace.TraceViews;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.TimestampOracle;
@@ -55,6 +58,7 @@ import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Builds the [Services] of a node on its lower layers. [QuorateSql] starts and stops them.
 ///
@@ -74,6 +78,7 @@ record ServiceFactory(
             Planner planner,
             ClientLimits limits,
             LogSettings logSettings,
+            Supplier<@Nullable Catalog> catalog,
             ClusterEvents events,
             ClusterSessions sessions,
             IntSupplier processIds,
@@ -84,7 +89,7 @@ record ServiceFactory(
         Jobs jobs = new Jobs(env, regions, processors, transactions, meta::nodes, backgroundLocks);
 
         // Every catalog includes the system views, so what they show is built before the schemas.
-        StatementMonitor monitor = new StatementMonitor(env, meta::nodes, logSettings::slowMillis);
+        StatementMonitor monitor = new StatementMonitor(env, meta::nodes, logSettings, catalog);
         SlotStore slots = new SlotStore(transactions);
         ChangeLog changeLog = new ChangeLog(env, transactions, oracle);
         SystemCatalog system =
@@ -153,6 +158,12 @@ record ServiceFactory(
                 memory.systemViewBytesMax(),
                 List.of(
                         StatementsView.of(monitor),
+                        SlowStatementViews.statements(monitor.records()),
+                        SlowStatementViews.waits(monitor.records()),
+                        SlowStatementViews.errors(monitor.records()),
+                        TraceViews.traces(monitor.records()),
+                        TraceViews.spans(monitor.records()),
+                        TraceViews.last(monitor),
                         TableRegionsView.of(regions),
                         TableSizesView.of(env, regions),
                         EventsView.of(events),

@@ -4,7 +4,8 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Trace;
+import io.quorate.common.trace.TraceLevel;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,7 @@ public final class SharedRounds<R> {
         if (result == null) {
             return null;
         }
-        RoundTrips.add(mine.roundTrips.count());
+        Trace.current().addRoundTrips(mine.trace.roundTrips());
         return new Share<>(
                 Check.present(result.orElse(null), "a shared round ends with a result"), position);
     }
@@ -75,7 +76,7 @@ public final class SharedRounds<R> {
         Optional<R> result = Optional.empty();
         try {
             if (mine.previousEnded.awaitUnlessCancelled() != null) {
-                result = Optional.of(mine.roundTrips.call(() -> round.run(close(mine))));
+                result = Optional.of(mine.trace.call(() -> round.run(close(mine))));
             }
         } finally {
             if (Cancellation.isWanted()) {
@@ -104,7 +105,7 @@ public final class SharedRounds<R> {
         final Promise<Boolean> previousEnded;
         final Promise<Boolean> ended = new Promise<>();
         final Promise<Optional<R>> result = new Promise<>();
-        final RoundTrips roundTrips = new RoundTrips();
+        final Trace trace = new Trace(TraceLevel.ROUND_TRIPS);
         int callers;
 
         Gathering(Promise<Boolean> previousEnded) {

@@ -2,6 +2,7 @@ package io.quorate.txn.lock;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Trace;
 import io.quorate.common.internal.Backoff;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.HeldLock;
@@ -230,7 +231,7 @@ final class LockAcquisition {
                 }
                 int position = part.keys().indexOf(key);
                 if (position == 0) {
-                    wait.pauseFor(sharers);
+                    wait.pauseFor(key, sharers);
                 }
                 retry(part.of(position, part.keys().size()));
                 retry(part.of(0, position));
@@ -314,6 +315,7 @@ final class LockAcquisition {
         Check.that(
                 count > 0 && count <= part.keys().size(),
                 "a reply has the values of the first keys");
+        Trace.current().addKeysRead(count);
         List<ByteSlice> locked = new ArrayList<>(count);
         List<ByteSlice> absent = new ArrayList<>(0);
         for (int i = 0; i < count; i++) {

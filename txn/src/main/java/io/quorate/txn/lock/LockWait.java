@@ -2,11 +2,14 @@ package io.quorate.txn.lock;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Slack;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.trace.Wait;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
@@ -143,9 +146,13 @@ public final class LockWait implements AutoCloseable {
     }
 
     /// Sleeps before the nodes are asked again for their KEY SHARE locks, which have no queue. Throws as [#nextSliceMillis].
-    void pauseFor(List<Timestamp> sharers) {
-        Cancellation.sleep(
-                env, Math.min(nextSliceMillis(sharers), POLL_MILLIS_MAX) * NANOS_PER_MILLI);
+    void pauseFor(ByteSlice key, List<Timestamp> sharers) {
+        long millis = Math.min(nextSliceMillis(sharers), POLL_MILLIS_MAX);
+        Trace trace = Trace.current();
+        long mark = trace.begin(env);
+        Cancellation.sleep(env, millis * NANOS_PER_MILLI);
+        trace.endWait(
+                env, mark, Wait.forRow(key, sharers.isEmpty() ? 0 : sharers.getFirst().value(), 0));
     }
 
     private long nextSliceMillis(List<Timestamp> holders) {

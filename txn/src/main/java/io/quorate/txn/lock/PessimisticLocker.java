@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +90,9 @@ public final class PessimisticLocker {
             for (List<ByteSlice> batch : calls.batches(keys)) {
                 Shares shares = stopSharing.apply(batch);
                 while (shares.firstHeld() != null) {
-                    wait.pauseFor(shares.holders());
+                    wait.pauseFor(
+                            Objects.requireNonNullElse(shares.firstHeld(), ByteSlice.EMPTY),
+                            shares.holders());
                     shares = stopSharing.apply(batch);
                 }
                 lastCommit = Timestamp.max(lastCommit, shares.lastCommit());

@@ -6,9 +6,10 @@ import io.quorate.common.env.Demotion;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.common.trace.TraceLevel;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionId;
 import io.quorate.txn.api.Transaction.Effort;
@@ -82,7 +83,7 @@ public final class ProgramBatches implements ProgramCursor {
         private @Nullable Throwable failure;
 
         /// Of the thread that works on it, or did last.
-        private RoundTrips roundTrips = new RoundTrips();
+        private Trace trace = new Trace(TraceLevel.ROUND_TRIPS);
 
         Part(KeyRange range) {
             rest = range;
@@ -232,8 +233,8 @@ public final class ProgramBatches implements ProgramCursor {
             boolean hasRoom = part.readyBytes < width.aheadBytes();
             if (!part.isRunning && part.rest != null && part.failure == null && hasRoom) {
                 part.isRunning = true;
-                RoundTrips fork = RoundTrips.fork();
-                part.roundTrips = fork;
+                Trace fork = Trace.current().fork();
+                part.trace = fork;
                 Runnable working = () -> fork.run(() -> closing.run(env, () -> work(part)));
                 env.tasks().start("run-program", Priority.shared(working));
             }
@@ -243,7 +244,7 @@ public final class ProgramBatches implements ProgramCursor {
     private static @Nullable Piece take(Part part) {
         Piece batch = part.ready.pollFirst();
         if (batch != null) {
-            part.roundTrips.join();
+            part.trace.join();
             part.readyBytes -= batch.result().length();
             return batch;
         }

@@ -5,8 +5,8 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Demotion;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
-import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Slack;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
@@ -129,6 +129,7 @@ public final class SnapshotReader {
     /// @param seen no commit at or below it appears afterwards
     public static @Nullable List<@Nullable ByteSlice> newest(
             RegionCalls calls, ByteSlice key, Timestamp seen) {
+        Trace.current().addKeysRead(1);
         SendResult sent =
                 calls.call(
                         key,
@@ -224,7 +225,7 @@ public final class SnapshotReader {
         if (reads != null) {
             reads.add(key);
         }
-        keysRead.increment();
+        countKeys(1);
         Demotion.charge(ROW_NANOS);
         return copy.get(key);
     }
@@ -479,8 +480,13 @@ public final class SnapshotReader {
         }
     }
 
+    private void countKeys(int count) {
+        keysRead.add(count);
+        Trace.current().addKeysRead(count);
+    }
+
     private void countRows(List<KeyValue> rows) {
-        keysRead.add(rows.size());
+        countKeys(rows.size());
         long nanos = 0;
         for (KeyValue row : rows) {
             nanos += ROW_NANOS + BYTE_NANOS * row.value().length();
@@ -491,7 +497,7 @@ public final class SnapshotReader {
     /// As [#page], on a thread of its own. If nobody waits for it, it ends by itself.
     Promise<Fetched> pageAhead(KeyRange range, boolean reverse, int limit) {
         Promise<Fetched> fetched = new Promise<>();
-        RoundTrips fork = RoundTrips.fork();
+        Trace fork = Trace.current().fork();
         Runnable fetching =
                 () -> {
                     Page page = null;
@@ -509,10 +515,10 @@ public final class SnapshotReader {
     }
 
     /// What came of a page that was fetched ahead: one of both.
-    record Fetched(@Nullable Page got, @Nullable QuorateException failure, RoundTrips roundTrips) {
+    record Fetched(@Nullable Page got, @Nullable QuorateException failure, Trace trace) {
         /// Throws what went wrong.
         Page page() {
-            roundTrips.join();
+            trace.join();
             if (failure != null) {
                 throw failure;
             }
@@ -618,7 +624,7 @@ public final class SnapshotReader {
                 continue;
             }
             int count = values.values().size();
-            keysRead.add(count);
+            countKeys(count);
             Demotion.charge(count * ROW_NANOS);
             Check.that(
                     count > 0 && count <= open.size(),

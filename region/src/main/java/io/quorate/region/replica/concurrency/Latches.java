@@ -4,6 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Trace;
+import io.quorate.common.trace.Wait;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -39,6 +41,12 @@ public final class Latches {
         private int awaited;
 
         private boolean released;
+
+        /// The first key at which it had to queue, and how many waited there already. Set before it is handed out.
+        private ByteSlice contendedKey = ByteSlice.EMPTY;
+
+        private int queueLength;
+
         private volatile boolean isBlocking;
 
         private Holding(int keysMax) {
@@ -62,7 +70,14 @@ public final class Latches {
 
     /// Waits until the place is first at all its keys; null if that took longer than `timeoutNanos`.
     public @Nullable Holding await(Env env, Holding holding, long timeoutNanos) {
-        if (holding.turn.await(env, timeoutNanos) == null) {
+        if (holding.turn.isDone()) {
+            return holding;
+        }
+        Trace trace = Trace.current();
+        long mark = trace.begin(env);
+        boolean hasTurn = holding.turn.await(env, timeoutNanos) != null;
+        trace.endWait(env, mark, Wait.forLatch(holding.contendedKey, holding.queueLength));
+        if (!hasTurn) {
             holding.release();
             return null;
         }
@@ -81,6 +96,7 @@ public final class Latches {
             } else {
                 waiting.computeIfAbsent(key, _ -> new ArrayDeque<>()).addFirst(holding);
                 holding.awaited = 1;
+                holding.contendedKey = key;
             }
         } finally {
             lock.unlock();
@@ -148,6 +164,10 @@ public final class Latches {
         Deque<Holding> queue = waiting.computeIfAbsent(key, _ -> new ArrayDeque<>());
         if (queue.peekLast() == holding) {
             return false;
+        }
+        if (holding.awaited == 0) {
+            holding.contendedKey = key;
+            holding.queueLength = queue.size();
         }
         queue.add(holding);
         holding.awaited++;

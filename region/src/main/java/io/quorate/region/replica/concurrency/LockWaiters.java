@@ -107,9 +107,13 @@ public final class LockWaiters {
     }
 
     public boolean isWaitedFor(ByteSlice key) {
+        return queueLength(key) > 0;
+    }
+
+    public int queueLength(ByteSlice key) {
         lock.lock();
         try {
-            return queues.containsKey(key);
+            return queues.getOrDefault(key, List.of()).size();
         } finally {
             lock.unlock();
         }

@@ -65,6 +65,11 @@ public final class ReadGuard {
             this.keys = keys;
         }
 
+        /// Empty unless it writes exactly one.
+        public ByteSlice onlyKey() {
+            return keys.size() == 1 ? keys.getFirst() : ByteSlice.EMPTY;
+        }
+
         /// Tells readers before this timestamp that they need not wait.
         public void willCommitAt(Timestamp timestamp) {
             commit = timestamp.value();

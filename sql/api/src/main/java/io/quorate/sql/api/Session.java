@@ -1,6 +1,7 @@
 package io.quorate.sql.api;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.QuorateException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -81,6 +82,11 @@ public interface Session extends AutoCloseable {
 
     /// Marks the transaction as failed after an error; an implicit one is rolled back now.
     void fail();
+
+    /// As [#fail()], with the error that the client is sent, for the records of failed statements.
+    default void fail(QuorateException error) {
+        fail();
+    }
 
     TransactionStatus transactionStatus();
 

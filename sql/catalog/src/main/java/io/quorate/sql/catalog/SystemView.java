@@ -160,6 +160,7 @@ public record SystemView(
             long nowMicros,
             Supplier<List<String>> searchPath,
             Supplier<SessionFormat> format,
+            int processId,
             String application,
             Consumer<String> warnings) {}
 

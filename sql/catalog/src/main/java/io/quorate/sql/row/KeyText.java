@@ -37,11 +37,20 @@ public final class KeyText {
         }
     }
 
+    /// Null for a key of none of the tables.
+    public @Nullable TableDescriptor tableOf(ByteSlice key) {
+        Owner owner = ownerOf(key);
+        return owner == null ? null : owner.table();
+    }
+
+    private @Nullable Owner ownerOf(ByteSlice key) {
+        return key.length() < Keys.INDEX_PREFIX_BYTES
+                ? null
+                : byPrefix.get(key.slice(0, Keys.INDEX_PREFIX_BYTES));
+    }
+
     public String of(ByteSlice key) {
-        Owner owner =
-                key.length() < Keys.INDEX_PREFIX_BYTES
-                        ? null
-                        : byPrefix.get(key.slice(0, Keys.INDEX_PREFIX_BYTES));
+        Owner owner = ownerOf(key);
         if (owner == null) {
             return hex(key);
         }

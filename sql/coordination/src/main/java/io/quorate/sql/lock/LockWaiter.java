@@ -1,10 +1,15 @@
 package io.quorate.sql.lock;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Slack;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.trace.Step;
+import io.quorate.common.trace.Wait;
+import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.node.LocalClaim;
 import io.quorate.sql.lock.node.LockClient;
 import io.quorate.sql.lock.rpc.LockWire;
@@ -33,6 +38,9 @@ final class LockWaiter implements AutoCloseable {
     private final boolean detectsDeadlocks;
     private boolean isRegistered;
 
+    /// The first session that was seen to block the current request; 0 if none.
+    private int blocker;
+
     /// @param timeoutMillis for each lock; 0 for none
     LockWaiter(ClusterLocks cluster, Waiter waiter, long timeoutMillis, boolean detectsDeadlocks) {
         this.detectsDeadlocks = detectsDeadlocks;
@@ -45,6 +53,34 @@ final class LockWaiter implements AutoCloseable {
     /// Throws LOCK_NOT_AVAILABLE, DEADLOCK_DETECTED, QUERY_CANCELED or CANNOT_CONNECT_NOW; the caller then withdraws
     /// the request.
     LocalClaim.Outcome await(LocalClaim request) {
+        Trace trace = Trace.current();
+        long mark = trace.begin(env);
+        blocker = 0;
+        try {
+            return awaitInSlices(request);
+        } finally {
+            if (blocker == 0) {
+                trace.end(env, mark, Step.LOCK_OBJECT, request.mode().label());
+            } else {
+                trace.endWait(env, mark, waitFor(request.tag()));
+            }
+        }
+    }
+
+    private Wait waitFor(LockTag tag) {
+        return switch (tag) {
+            case LockTag.Relation(long oid) ->
+                    new Wait(Wait.Kind.TABLE, ByteSlice.EMPTY, oid, blocker, 0, 0);
+            case LockTag.Copies(long table) ->
+                    new Wait(Wait.Kind.TABLE, ByteSlice.EMPTY, table, blocker, 0, 0);
+            case LockTag.Advisory _ ->
+                    new Wait(Wait.Kind.ADVISORY, ByteSlice.utf8(tag.describe()), 0, blocker, 0, 0);
+            case LockTag.CatalogObject _ ->
+                    new Wait(Wait.Kind.OBJECT, ByteSlice.utf8(tag.describe()), 0, blocker, 0, 0);
+        };
+    }
+
+    private LocalClaim.Outcome awaitInSlices(LocalClaim request) {
         LockClient client = cluster.client(request.tag().space());
         long since = env.clock().nanos();
         long sliceNanos = FIRST_SLICE_NANOS;
@@ -61,6 +97,9 @@ final class LockWaiter implements AutoCloseable {
             }
             Cancellation.check();
             List<Blocker> blockers = cluster.blockersOf(waiter.session(), false);
+            if (blocker == 0 && !blockers.isEmpty()) {
+                blocker = LockWire.sessionOf(blockers.getFirst());
+            }
             if (!request.outcome().isDone()) {
                 checkTimeout(request, blockers, env.clock().nanos() - since);
                 if (detectsDeadlocks) {

@@ -1,11 +1,13 @@
 package io.quorate.sql.monitor;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.lex.Keyword;
 import io.quorate.sql.parse.lex.KeywordClass;
 import io.quorate.sql.parse.lex.Lexer;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
+import io.quorate.sql.parse.source.PasswordText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -88,6 +90,32 @@ public final class NormalizedStatement {
         return isCut || text.length() > TEXT_CHARS_MAX
                 ? cut(text, TEXT_CHARS_MAX)
                 : text.toString();
+    }
+
+    /// The part of a text that may be recorded although it could not be prepared. After a misplaced quote, values look like names, so
+    /// of a syntax error only its statement up to the error remains.
+    static String safePartOf(String sql, QuorateException error) {
+        String head = sql.substring(0, Math.min(sql.length(), SOURCE_CHARS_MAX));
+        if (error.code() == ErrorCode.SYNTAX_ERROR && error.position() > 0) {
+            head = head.substring(0, Math.min(head.length(), error.position() - 1));
+        }
+        int start = 0;
+        Lexer lexer = new Lexer(head);
+        try {
+            for (Token last = lexer.next(), next = lexer.next();
+                    next.kind() != TokenKind.END;
+                    last = next, next = lexer.next()) {
+                start = last.is(";") ? next.start() : start;
+            }
+        } catch (QuorateException cutInsideToken) {
+            // Normalization stops at the same token.
+        }
+        return PasswordText.redacted(head.substring(start));
+    }
+
+    /// The text itself, or its beginning if it is longer.
+    static String limit(String text, int charsMax) {
+        return text.length() > charsMax ? cut(text, charsMax) : text;
     }
 
     /// At most so many characters, without half a surrogate pair, and `...`.

@@ -4,21 +4,32 @@ import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.internal.LogText;
+import io.quorate.common.env.Promise;
 import io.quorate.common.metrics.Latency;
-import java.math.BigDecimal;
+import io.quorate.common.trace.Span;
+import io.quorate.common.trace.Wait;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.internal.trace.LockWait;
+import io.quorate.sql.internal.trace.Origin;
+import io.quorate.sql.internal.trace.SlowStatement;
+import io.quorate.sql.internal.trace.TransactionTrace;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts this node's statements, logs the slow ones, and adds up the statistics of all nodes. For any thread.
+/// Counts this node's statements, records and logs the slow and failed ones, and adds up the statistics of all nodes. For any thread.
 public final class StatementMonitor {
     public static final String LATENCY = "quorate_sql_statement_seconds";
     public static final String ERRORS = "quorate_sql_statement_errors_total";
@@ -31,15 +42,24 @@ public final class StatementMonitor {
     private final StatementTable table;
     private final Latency latency;
     private final LongAdder errors;
-    private final LongSupplier slowMillis;
-
-    /// The session of a statement, for the log.
-    public record Origin(int processId, String user, String database) {}
+    private final MonitorSettings settings;
+    private final RecentTransactions transactions;
+    private final WaitResolver resolver;
+    private final StatementRecords records;
+    private final StatementLog statementLog;
+    private final AtomicLong lastRecordNumber = new AtomicLong();
+    private final List<Consumer<SlowStatement>> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Wait>> waitListeners = new CopyOnWriteArrayList<>();
+    private volatile @Nullable Consumer<TransactionTrace> exporter;
 
     /// @param nodes all of the cluster
-    /// @param slowMillis statements that take at least this long are logged; -1 for none
-    public StatementMonitor(Env env, Supplier<List<NodeId>> nodes, LongSupplier slowMillis) {
-        this.slowMillis = slowMillis;
+    /// @param catalog gives null until the node has read one
+    public StatementMonitor(
+            Env env,
+            Supplier<List<NodeId>> nodes,
+            MonitorSettings settings,
+            Supplier<@Nullable Catalog> catalog) {
+        this.settings = settings;
         this.env = env;
         this.nodes = nodes;
         latency = env.metrics().latency(LATENCY);
@@ -47,6 +67,10 @@ public final class StatementMonitor {
         table =
                 new StatementTable(
                         env.clock(), env.metrics().counter("quorate_sql_statements_evicted_total"));
+        transactions = new RecentTransactions(env.clock(), table);
+        resolver = new WaitResolver(env, nodes, catalog, transactions);
+        records = new StatementRecords(env, nodes, resolver::awaitPending);
+        statementLog = new StatementLog(env.clock());
         env.network()
                 .serve(
                         StatementWire.SERVICE,
@@ -55,33 +79,171 @@ public final class StatementMonitor {
                             if (reset != null) {
                                 table.reset(reset);
                             }
-                            return new StatementWire.Reply(
-                                    reset == null ? table.totals() : List.of());
+                            return StatementWire.Reply.of(
+                                    reset == null ? table.totals() : List.of(),
+                                    ClusterFeature.TRACES.isActive(env));
                         });
     }
 
-    /// Never throws: the statement may have committed.
-    public void record(StatementRun run, Origin origin) {
-        latency.record(run.nanos());
+    /// The recorder of a new session. Close it when that ends.
+    public SessionRecorder open(SessionRecorder.Subject session) {
+        SessionRecorder recorder = new SessionRecorder(env, this, session);
+        transactions.open(session.processId(), recorder);
+        return recorder;
+    }
+
+    public StatementRecords records() {
+        return records;
+    }
+
+    /// @param listener gets each slow or failed statement of this node, and must not block
+    public void onSlowStatement(Consumer<SlowStatement> listener) {
+        listeners.add(listener);
+    }
+
+    /// @param listener gets the longest lock waits of every statement of this node, fast ones too, and must not block
+    public void onWait(Consumer<Wait> listener) {
+        waitListeners.add(listener);
+    }
+
+    /// See [TransactionTrace.Source].
+    public void exportTracesTo(Consumer<TransactionTrace> newExporter) {
+        exporter = newExporter;
+    }
+
+    /// The last finished trace of the calling session; null if it has none.
+    public @Nullable TransactionTrace lastTraceOf(int processId) {
+        resolver.awaitPending();
+        SessionRecorder session = transactions.session(processId);
+        return session == null ? null : session.readLastTrace();
+    }
+
+    boolean exportsTraces() {
+        return exporter != null;
+    }
+
+    RecentTransactions transactions() {
+        return transactions;
+    }
+
+    /// Adds a run to the totals. Never throws: the statement may have committed.
+    void count(StatementRun run) {
+        latency.record(Math.max(0, run.planningNanos()) + run.cost().executionNanos());
         try {
             table.add(run);
         } catch (RuntimeException | StackOverflowError failure) {
-            log.error("cannot record a statement queryid={}", run.key().queryId(), failure);
+            log.error("cannot count a statement queryid={}", run.key().queryId(), failure);
         }
-        long threshold = slowMillis.getAsLong();
-        if (threshold >= 0 && run.nanos() / 1_000_000 >= threshold) {
-            log.warn(
-                    "slow statement duration_ms={} "
-                            + (run.hasFailed() ? "failed" : "rows")
-                            + "={} pid={} user={} database={} queryid={} statement={}",
-                    BigDecimal.valueOf(run.nanos() / 1_000, 3),
-                    run.hasFailed() ? true : run.rows(),
-                    origin.processId(),
-                    quoted(origin.user()),
-                    quoted(origin.database()),
-                    run.key().queryId(),
-                    quoted(new NormalizedStatement(run.sql()).text()));
+    }
+
+    boolean isSlow(long nanos) {
+        return reaches(nanos, settings.recordedMillis());
+    }
+
+    private static boolean reaches(long nanos, long thresholdMillis) {
+        return thresholdMillis >= 0 && nanos >= thresholdMillis * 1_000_000;
+    }
+
+    /// Records and logs a run if it was slow or failed. Never throws.
+    void examine(
+            StatementRun run, SlowStatement.Stage stage, Origin origin, @Nullable String traceId) {
+        long nanos = run.cost().nanos();
+        if (!run.cost().waits().isEmpty()) {
+            waitListeners.forEach(run.cost().waits()::forEach);
         }
+        if (run.hasFailed() || isSlow(nanos) || reaches(nanos, settings.slowMillis())) {
+            try {
+                Cancellation.ignore(
+                        () -> submit(recordOf(run, stage, origin, traceId), run.cost().waits()));
+            } catch (RuntimeException | StackOverflowError failure) {
+                log.error("cannot record a statement queryid={}", run.key().queryId(), failure);
+            }
+        }
+    }
+
+    private SlowStatement recordOf(
+            StatementRun run, SlowStatement.Stage stage, Origin origin, @Nullable String traceId) {
+        long nanos = run.cost().nanos();
+        long nowMillis = env.clock().wallMillis();
+        return new SlowStatement(
+                nextId(nowMillis),
+                Math.max(0, nowMillis - nanos / 1_000_000),
+                env.node().value(),
+                origin,
+                run.key().queryId(),
+                new NormalizedStatement(run.sql()).text(),
+                stage,
+                run.sqlState(),
+                nanos,
+                run.rows(),
+                run.cost().breakdown(),
+                isSlow(nanos) ? StatementTable.planOf(run) : "",
+                traceId,
+                List.of());
+    }
+
+    /// An id grows with time, also across restarts, and ends in the node's number.
+    private long nextId(long nowMillis) {
+        long number = lastRecordNumber.updateAndGet(last -> Math.max(last + 1, nowMillis << 3));
+        return (number << Byte.SIZE) | (env.node().value() & 0xff);
+    }
+
+    private void submit(SlowStatement statement, List<Wait> waits) {
+        String sqlState = statement.sqlState();
+        if (sqlState != null) {
+            records.countError(statement, sqlState);
+        }
+        boolean isSlow = isSlow(statement.nanos());
+        boolean mustBeLogged = reaches(statement.nanos(), settings.slowMillis());
+        resolver.resolve(
+                waits,
+                env.clock().nanos() - statement.nanos(),
+                describe -> {
+                    SlowStatement complete =
+                            statement.withWaits(waits.stream().map(describe).toList());
+                    statementLog.write(
+                            complete,
+                            isSlow || mustBeLogged,
+                            mustBeLogged ? MonitorSettings.Logged.ALL : loggedOf(complete));
+                    if (isSlow || sqlState != null) {
+                        records.add(complete, isSlow);
+                        listeners.forEach(listener -> listener.accept(complete));
+                    }
+                });
+    }
+
+    /// A `log_min_duration_statement` replaces the samples of slow statements.
+    private MonitorSettings.Logged loggedOf(SlowStatement statement) {
+        MonitorSettings.Logged logged = settings.logged();
+        return logged == MonitorSettings.Logged.SAMPLE
+                        && statement.sqlState() == null
+                        && settings.slowMillis() >= 0
+                ? MonitorSettings.Logged.OFF
+                : logged;
+    }
+
+    /// Stores and exports a trace, once its lock waits are resolved. Never throws.
+    Promise<TransactionTrace> publish(OpenTrace ended, List<Span> spans, Origin owner) {
+        Promise<TransactionTrace> published = new Promise<>();
+        List<Wait> waits =
+                spans.stream().flatMap(span -> Stream.ofNullable(span.lockWait())).toList();
+        Consumer<Function<Wait, LockWait>> store =
+                describe -> {
+                    TransactionTrace trace = ended.assemble(spans, owner, describe);
+                    records.add(trace);
+                    published.complete(trace);
+                    Consumer<TransactionTrace> target = exporter;
+                    if (target != null) {
+                        target.accept(trace);
+                    }
+                };
+        try {
+            Cancellation.ignore(
+                    () -> resolver.resolve(waits, spans.getFirst().startNanos(), store));
+        } catch (RuntimeException failure) {
+            log.error("cannot record a trace id={}", ended.id(), failure);
+        }
+        return published;
     }
 
     /// A client was sent an error, from whichever stage.
@@ -89,16 +251,16 @@ public final class StatementMonitor {
         errors.increment();
     }
 
-    /// A log value that stays on its line and within its quotes.
-    private static LogText quoted(String text) {
-        return new LogText(text.replaceAll("[\\p{Cc}\\p{Z}]+", " "));
+    /// Of this node alone.
+    public List<StatementTotals> ownTotals() {
+        return table.totals();
     }
 
     /// Summed over the nodes that answer.
     public List<StatementTotals> totals() {
         Map<StatementKey, StatementTotals> sums = new LinkedHashMap<>();
         for (StatementWire.Reply reply : ask(nodes.get(), null).values()) {
-            reply.totals()
+            reply.withWork()
                     .forEach(totals -> sums.merge(totals.key(), totals, StatementTotals::plus));
         }
         return List.copyOf(sums.values());

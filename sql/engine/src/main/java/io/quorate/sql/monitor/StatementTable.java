@@ -1,6 +1,7 @@
 package io.quorate.sql.monitor;
 
 import io.quorate.common.env.Clock;
+import io.quorate.common.trace.Breakdown;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.PlanPrinter;
 import java.util.Comparator;
@@ -11,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The totals of the statements that ran on this node. When it is full, the tenth that ran least recently is dropped.
 /// For any thread.
@@ -47,14 +49,24 @@ final class StatementTable {
                                     new NormalizedStatement(run.sql()).text(),
                                     nowNanos));
         }
-        PhysicalPlan plan = run.plan();
-        if (entry.add(run, nowNanos) && plan != null) {
-            String text = String.join("\n", PlanPrinter.withoutConstants(plan));
-            entry.plan =
-                    text.length() > PLAN_CHARS_MAX
-                            ? NormalizedStatement.cut(text, PLAN_CHARS_MAX)
-                            : text;
+        if (entry.add(run, nowNanos) && run.plan() != null) {
+            entry.plan = planOf(run);
         }
+    }
+
+    /// Without constants; empty if the run has none, or if its statement is too long.
+    static String planOf(StatementRun run) {
+        PhysicalPlan plan = run.plan();
+        return plan == null || run.sql().length() > PLANNED_SQL_CHARS_MAX
+                ? ""
+                : NormalizedStatement.limit(
+                        String.join("\n", PlanPrinter.withoutConstants(plan)), PLAN_CHARS_MAX);
+    }
+
+    /// Null if the statement has been evicted.
+    @Nullable String textOf(StatementKey key) {
+        Entry entry = entries.get(key);
+        return entry == null ? null : entry.query;
     }
 
     List<StatementTotals> totals() {
@@ -160,6 +172,11 @@ final class StatementTable {
         private long rows;
         private long errors;
         private long roundTrips;
+        private long lockNanos;
+        private long readNanos;
+        private long commitNanos;
+        private long keysRead;
+        private long restarts;
 
         Counters(long nowNanos) {
             usedNanos = nowNanos;
@@ -170,13 +187,19 @@ final class StatementTable {
             if (run.planningNanos() >= 0) {
                 planning.add(run.planningNanos());
             }
+            Breakdown spent = run.cost().breakdown();
+            lockNanos += spent.lockNanos();
+            readNanos += spent.readNanos();
+            commitNanos += spent.commitNanos() + spent.replicationNanos() + spent.diskNanos();
+            keysRead += spent.keysRead();
+            restarts += spent.restarts();
             if (run.hasFailed()) {
                 errors++;
                 return;
             }
-            execution.add(run.executionNanos());
+            execution.add(run.cost().executionNanos());
             rows += run.rows();
-            roundTrips += run.roundTrips();
+            roundTrips += run.cost().roundTrips();
         }
 
         StatementTotals totals(Entry entry) {
@@ -190,7 +213,9 @@ final class StatementTable {
                         execution.build(),
                         rows,
                         errors,
-                        roundTrips);
+                        roundTrips,
+                        new StatementTotals.Work(
+                                lockNanos, readNanos, commitNanos, keysRead, restarts));
             } finally {
                 lock.unlock();
             }

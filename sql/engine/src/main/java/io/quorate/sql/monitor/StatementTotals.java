@@ -1,11 +1,17 @@
 package io.quorate.sql.monitor;
 
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.OwnCodec;
+
 /// The executions of one normalized statement.
 ///
 /// @param plan a recent one, without constants; empty if there is none
 /// @param execution of those that succeeded
 /// @param rows returned or changed
 /// @param roundTrips between nodes, of those that succeeded
+/// @param work of all executions; [StatementWire.Reply] carries it
+@OwnCodec
 public record StatementTotals(
         StatementKey key,
         String query,
@@ -14,7 +20,30 @@ public record StatementTotals(
         Timing execution,
         long rows,
         long errors,
-        long roundTrips) {
+        long roundTrips,
+        Work work) {
+    static final Codec<StatementTotals> CODEC =
+            Codecs.record(StatementTotals.class).without("work", Work.NONE);
+
+    /// @param commitNanos with replication and the disk
+    public record Work(
+            long lockNanos, long readNanos, long commitNanos, long keysRead, long restarts) {
+        static final Work NONE = new Work(0, 0, 0, 0, 0);
+
+        Work plus(Work other) {
+            return new Work(
+                    lockNanos + other.lockNanos,
+                    readNanos + other.readNanos,
+                    commitNanos + other.commitNanos,
+                    keysRead + other.keysRead,
+                    restarts + other.restarts);
+        }
+    }
+
+    StatementTotals with(Work newWork) {
+        return new StatementTotals(
+                key, query, plan, planning, execution, rows, errors, roundTrips, newWork);
+    }
 
     /// With the executions on another node.
     StatementTotals plus(StatementTotals other) {
@@ -26,6 +55,7 @@ public record StatementTotals(
                 execution.plus(other.execution),
                 rows + other.rows,
                 errors + other.errors,
-                roundTrips + other.roundTrips);
+                roundTrips + other.roundTrips,
+                work.plus(other.work));
     }
 }

@@ -1,7 +1,9 @@
 package io.quorate.sql.monitor;
 
+import io.quorate.common.codec.Added;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Network.Service;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,5 +20,21 @@ final class StatementWire {
     /// @param reset the entries to remove; null to list all instead
     record Request(@Nullable StatementKey reset) {}
 
-    record Reply(List<StatementTotals> totals) {}
+    /// @param work one for each of the totals; null before cluster version 5
+    record Reply(
+            List<StatementTotals> totals, @Added(1) @Nullable List<StatementTotals.Work> work) {
+        static Reply of(List<StatementTotals> totals, boolean carriesWork) {
+            return new Reply(
+                    totals,
+                    carriesWork ? totals.stream().map(StatementTotals::work).toList() : null);
+        }
+
+        List<StatementTotals> withWork() {
+            List<StatementTotals> complete = new ArrayList<>(totals);
+            for (int i = 0; work != null && i < work.size(); i++) {
+                complete.set(i, totals.get(i).with(work.get(i)));
+            }
+            return complete;
+        }
+    }
 }

@@ -173,7 +173,7 @@ final class SessionParts implements AutoCloseable {
                                 plans,
                                 session,
                                 memory));
-        SessionRoutines routines = new SessionRoutines(session);
+        SessionRoutines routines = new SessionRoutines(services.env(), session);
         slots = new SessionSlots(services, session);
         functions =
                 new SessionFunctions(
@@ -269,6 +269,7 @@ final class SessionParts implements AutoCloseable {
                     session.transactions().clock().transactionMicros(),
                     searchPath,
                     format,
+                    session.login().processId(),
                     session.settings().forStatements().applicationName(),
                     warnings);
         };

@@ -1,17 +1,20 @@
 package io.quorate.sql.session;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Clock;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.trace.TraceLevel;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
-import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.internal.LockingSession;
@@ -20,18 +23,15 @@ import io.quorate.sql.internal.notice.NoticeSender;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.PipelinedSession;
 import io.quorate.sql.internal.replication.ReplicationSession;
-import io.quorate.sql.monitor.StatementKey;
+import io.quorate.sql.monitor.SessionRecorder;
 import io.quorate.sql.monitor.StatementMonitor;
-import io.quorate.sql.monitor.StatementRun;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.source.ParsedStatement;
-import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.forward.Forwarder;
 import io.quorate.sql.session.forward.ForwardingNode;
 import io.quorate.sql.session.portal.BoundPortal;
 import io.quorate.sql.session.portal.Cursors;
-import io.quorate.sql.session.portal.RowPortal;
 import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.portal.TimedPortal;
 import io.quorate.sql.session.prepared.CachedPlans;
@@ -48,6 +48,7 @@ import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.StatementSettings;
 import io.quorate.sql.session.state.Activity;
+import io.quorate.sql.session.state.RecordedSession;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.state.TransactionTimeout;
@@ -55,6 +56,7 @@ import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionListener;
 import io.quorate.sql.session.utility.StatementDispatcher;
 import io.quorate.sql.type.value.HeapSize;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,9 +72,15 @@ public final class SqlSession
                 LockingSession,
                 NoticeSender,
                 FunctionCallSession {
+    private final Env env;
     private final Clock clock;
     private final Functions builtIns;
-    private final RoundTrips roundTrips = new RoundTrips();
+    private final Trace trace;
+    private final RecordedSession recorded;
+
+    /// Null unless its client is monitored.
+    private final @Nullable SessionRecorder recorder;
+
     private final StatementMonitor monitor;
     private final Runnable onClose;
     private final SessionMemory memory;
@@ -116,7 +124,8 @@ public final class SqlSession
             Map<String, String> startSettings,
             Runnable onClose) {
         this.onClose = onClose;
-        clock = services.env().clock();
+        env = services.env();
+        clock = env.clock();
         monitor = services.monitor();
         builtIns = services.binder().functions();
         Map<String, String> settings = new LinkedHashMap<>(startSettings);
@@ -168,6 +177,9 @@ public final class SqlSession
         parts.bodies().serve(dispatcher);
         parts.bodies().sendPartsBy(forwarder.partSender());
         replication = replicates ? new ReplicationCommands(services, session, parts.slots()) : null;
+        recorded = new RecordedSession(session);
+        recorder = login.client().isMonitored() ? monitor.open(recorded) : null;
+        trace = recorder == null ? new Trace(TraceLevel.ROUND_TRIPS) : recorder.trace();
     }
 
     @Override
@@ -236,7 +248,7 @@ public final class SqlSession
         memory.forgetUnnamed();
         memory.endStatements();
         activity.receives(sql);
-        noteStatement();
+        noteStatement(sql);
         List<ScriptStatement> only = cachedPlans.findScript(sql, startTimeout);
         if (only != null) {
             return only;
@@ -255,7 +267,7 @@ public final class SqlSession
 
     @Override
     public Prepared prepare(ScriptStatement statement) {
-        noteStatement();
+        noteStatement(statement.text());
         if (statement instanceof Parsed sent) {
             transactions.block().setInScript(!sent.alone());
             activity.startTimeout();
@@ -305,7 +317,7 @@ public final class SqlSession
     private StatementHandle parse(String sql, int[] parameterTypes) {
         memory.endStatements();
         activity.receives(sql);
-        noteStatement();
+        noteStatement(sql);
         StatementHandle handle = cachedPlans.find(sql, parameterTypes, startTimeout);
         if (handle != null) {
             transactions.block().requireUsable();
@@ -358,7 +370,11 @@ public final class SqlSession
 
     @Override
     public Prepared revalidate(Prepared prepared) {
-        return dispatcher.revalidate((StatementHandle) prepared);
+        StatementHandle handle = (StatementHandle) prepared;
+        if (recorder != null) {
+            recorder.prepares(handle.text());
+        }
+        return dispatcher.revalidate(handle);
     }
 
     @Override
@@ -400,7 +416,7 @@ public final class SqlSession
 
     private @Nullable Object[] decode(
             StatementHandle handle, List<@Nullable ByteSlice> values, boolean[] binary) {
-        noteStatement();
+        noteStatement(handle.text());
         cursors.requireUsable(handle);
         if (handle.parameters().isEmpty()) {
             return handle.literals();
@@ -414,41 +430,16 @@ public final class SqlSession
     /// A portal for a statement that the client itself sent, which counts in `pg_stat_statements`.
     private Portal monitoredPortal(StatementHandle handle, @Nullable Object[] parameters) {
         Portal portal = dispatcher.portal(handle, parameters);
-        SessionLogin login = session.login();
-        if (handle.isEmpty() || !login.client().isMonitored()) {
-            return portal;
-        }
-        Schema schema = session.schema();
-        StatementKey key =
-                new StatementKey(session.principal().oid(), schema.databaseOid(), handle.queryId());
-        StatementMonitor.Origin origin =
-                new StatementMonitor.Origin(
-                        login.processId(), login.role().name(), schema.database().name());
-        return new TimedPortal(
-                portal,
-                clock,
-                (nanos, rows, waited) -> {
-                    PhysicalPlan plan =
-                            rows >= 0 && portal instanceof RowPortal ran
-                                    ? ran.plan().physical()
-                                    : null;
-                    monitor.record(
-                            new StatementRun(
-                                    key,
-                                    handle.text(),
-                                    plan,
-                                    handle.takePlanningNanos(),
-                                    nanos,
-                                    rows,
-                                    waited),
-                            origin);
-                });
+        return handle.isEmpty() || recorder == null
+                ? portal
+                : new TimedPortal(portal, handle, recorded.currentOrigin(), clock, recorder);
     }
 
     // Requests and their ends.
 
-    private void noteStatement() {
-        if (session.login().client().isMonitored()) {
+    private void noteStatement(String sql) {
+        if (recorder != null) {
+            recorder.prepares(sql);
             session.usage().noteStatement();
         }
     }
@@ -457,6 +448,9 @@ public final class SqlSession
         @Override
         public void endTransaction(boolean committed) {
             session.usage().endTransaction(committed, transactions.block().isInRoutine());
+            if (recorder != null && !transactions.block().isInRoutine()) {
+                recorder.noteTransactionEnd();
+            }
         }
 
         @Override
@@ -471,8 +465,9 @@ public final class SqlSession
 
     @Override
     public <T> T attend(Supplier<T> request) {
+        trace.setPropagated(ClusterFeature.TRACES.isActive(env));
         try {
-            return parts.attend(() -> roundTrips.call(request));
+            return parts.attend(() -> trace.call(request));
         } finally {
             cursors.chargeUnnamed();
         }
@@ -515,15 +510,45 @@ public final class SqlSession
     @Override
     public void sync() {
         transactions.block().endMessages();
+        if (recorder != null) {
+            recorder.endMessages();
+        }
         try {
             if (!transactions.block().isExplicit()) {
-                activity.startTimeout();
-                runner.commit();
+                commitImplicit();
             }
-        } catch (QuorateException error) {
-            throw runner.visible(error);
         } finally {
-            endStatements();
+            endStatements(false);
+        }
+    }
+
+    private void commitImplicit() {
+        InternalTransaction open = transactions.active().current();
+        boolean writes = open != null && open.hasWrites();
+        long beganNanos = writes ? clock.nanos() : 0;
+        String sqlState = null;
+        try {
+            activity.startTimeout();
+            runner.commit();
+        } catch (QuorateException error) {
+            QuorateException visible = runner.visible(error);
+            sqlState = visible.sqlState();
+            throw visible;
+        } finally {
+            if (recorder != null && (writes || sqlState != null)) {
+                recorder.recordCommit(writes ? clock.nanos() - beganNanos : 0, sqlState);
+            }
+        }
+    }
+
+    @Override
+    public void fail(QuorateException error) {
+        try {
+            if (recorder != null) {
+                Cancellation.ignore(() -> recorder.recordFailure(error));
+            }
+        } finally {
+            fail();
         }
     }
 
@@ -535,10 +560,13 @@ public final class SqlSession
         }
         forwarder.dropAhead();
         transactions.completion().fail();
-        endStatements();
+        endStatements(true);
     }
 
-    private void endStatements() {
+    private void endStatements(boolean hasFailed) {
+        if (recorder != null) {
+            recorder.endRequest(hasFailed);
+        }
         parts.workspaces().endStatements();
         parts.slots().endStatements();
         forwarder.endRequest();
@@ -561,6 +589,9 @@ public final class SqlSession
         try {
             parts.close();
         } finally {
+            if (recorder != null) {
+                recorder.close();
+            }
             onClose.run();
         }
     }

@@ -21,8 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_stat_statements` for the whole cluster: the columns of PostgreSQL's extension, then `errors`, `plan` and
-/// `round_trips`. Those about buffers, the WAL and JIT are 0; exporters select them by name.
+/// `pg_stat_statements` for the whole cluster: the columns of PostgreSQL's extension, then `errors`, `plan`, `round_trips`,
+/// `keys_read`, `restarts` and `lock_time`. Those about buffers, the WAL and JIT are 0; exporters select them by name.
 public final class StatementsView {
     private static final Shape SHAPE =
             new Shape(Schema.PG_CATALOG, "pg_stat_statements", 13_910, false, columns());
@@ -75,7 +75,10 @@ public final class StatementsView {
                             .set("calls", totals.execution().count())
                             .set("rows", totals.rows())
                             .set("errors", totals.errors())
-                            .set("round_trips", totals.roundTrips());
+                            .set("round_trips", totals.roundTrips())
+                            .set("keys_read", totals.work().keysRead())
+                            .set("restarts", totals.work().restarts())
+                            .set("lock_time", (Object) (totals.work().lockNanos() / 1e6));
             setTiming(row, "plan", totals.planning());
             setTiming(row, "exec", totals.execution());
             if (readsAll || reader.oid() == totals.key().user()) {
@@ -132,7 +135,8 @@ public final class StatementsView {
         }
         add(columns, SqlType.INT8, "errors");
         columns.add(new SystemColumn("plan", SqlType.TEXT, false));
-        add(columns, SqlType.INT8, "round_trips");
+        add(columns, SqlType.INT8, "round_trips keys_read restarts");
+        add(columns, SqlType.FLOAT8, "lock_time");
         return columns;
     }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.within;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Clock;
+import io.quorate.common.trace.Breakdown;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
@@ -37,9 +39,9 @@ class StatementTableTest {
             (i < 3 ? table : other).add(run(1, millis[i]));
         }
         ByteWriter wire = new ByteWriter();
-        StatementWire.SERVICE.replies().write(new StatementWire.Reply(other.totals()), wire);
+        StatementWire.SERVICE.replies().write(StatementWire.Reply.of(other.totals(), true), wire);
         var received = StatementWire.SERVICE.replies().read(new ByteReader(wire.toSlice()));
-        assertThat(received.totals()).isEqualTo(other.totals());
+        assertThat(received.withWork()).isEqualTo(other.totals());
         assertThat(table.totals().getFirst().plus(received.totals().getFirst()).roundTrips())
                 .isEqualTo(2L * millis.length);
 
@@ -69,7 +71,18 @@ class StatementTableTest {
 
     private static StatementRun run(long queryId, long millis) {
         return new StatementRun(
-                new StatementKey(10, 5, queryId), "SELECT 1", null, -1, millis * 1_000_000, 1, 2);
+                new StatementKey(10, 5, queryId),
+                "SELECT 1",
+                null,
+                -1,
+                1,
+                null,
+                new StatementRun.Cost(
+                        0,
+                        millis * 1_000_000,
+                        2,
+                        new Breakdown(1, 2, 3, 4, 5, 6, 7, 1, 8, 2, 1, "newer_row"),
+                        List.of()));
     }
 
     private static final class Ticks implements Clock {

@@ -174,6 +174,7 @@ final class TestDatabase {
                         0,
                         List::of,
                         () -> SessionFormat.DEFAULT,
+                        0,
                         "",
                         _ -> {}),
                 () -> hiddenRows++,

@@ -190,6 +190,7 @@ class SystemCatalogTest {
                         0,
                         () -> SEARCH_PATH,
                         () -> SessionFormat.DEFAULT,
+                        0,
                         "",
                         _ -> {});
         List<@Nullable Object[]> rows = new ArrayList<>();

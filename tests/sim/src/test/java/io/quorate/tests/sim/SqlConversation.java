@@ -1,7 +1,7 @@
 package io.quorate.tests.sim;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.Portal;
@@ -102,7 +102,7 @@ public final class SqlConversation implements AutoCloseable {
                 sink.finish();
             }
         } catch (QuorateException error) {
-            session.fail();
+            session.fail(error);
             session.sync();
             throw error;
         }
@@ -185,7 +185,7 @@ public final class SqlConversation implements AutoCloseable {
                 }
                 session.sync();
             } catch (QuorateException error) {
-                session.fail();
+                session.fail(error);
                 session.sync();
                 throw error;
             } finally {
@@ -197,7 +197,7 @@ public final class SqlConversation implements AutoCloseable {
 
     /// The round trips between nodes that the session has waited for.
     public long roundTrips() {
-        return session.attend(RoundTrips::soFar);
+        return session.attend(() -> Trace.current().roundTrips());
     }
 
     /// The payloads of the notifications that have arrived since the last call.

@@ -41,6 +41,8 @@ class LayoutTest {
                     List.of("io.quorate.common.metrics", "io.quorate.server.monitor"),
                     "software.amazon",
                     List.of("io.quorate.server.backup.storage"),
+                    "io.opentelemetry",
+                    List.of("io.quorate.server.tracing"),
                     "picocli",
                     List.of("io.quorate.server.cli", "io.quorate.tools.slt"),
                     "com.zaxxer.hikari",

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Shortcut;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.sql.algebra.Exprs;
@@ -327,6 +328,7 @@ public final class Forwarder implements TransactionListener {
             if (Restart.of(error) != Restart.NEEDS_LEADER) {
                 throw error;
             }
+            Trace.current().addRestart(node.env(), error);
             return null;
         }
     }

@@ -6,6 +6,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Trace;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.tso.api.ClusterMeta;
@@ -88,15 +89,24 @@ public final class ForwardingNode {
 
     CallResult<ForwardReply> call(Home home, ForwardRequest request) {
         long beganNanos = env.clock().nanos();
-        CallResult<ForwardReply> result =
-                env.network()
-                        .call(
-                                home.node(),
-                                isUpgrading() ? ForwardWire.WITHIN_RELEASE : ForwardWire.SERVICE,
-                                request,
-                                request.routine() == null
-                                        ? ForwardWire.CALL_NANOS
-                                        : POLLED_CALL_NANOS);
+        Trace trace = Trace.current();
+        trace.openSpan(env);
+        CallResult<ForwardReply> result;
+        try {
+            result =
+                    env.network()
+                            .call(
+                                    home.node(),
+                                    isUpgrading()
+                                            ? ForwardWire.WITHIN_RELEASE
+                                            : ForwardWire.SERVICE,
+                                    request,
+                                    request.routine() == null
+                                            ? ForwardWire.CALL_NANOS
+                                            : POLLED_CALL_NANOS);
+        } finally {
+            trace.closeSpan(env, "forward", home.node());
+        }
         if (result instanceof CallResult.Answered<ForwardReply>(ForwardReply reply)) {
             lastCallNanos = env.clock().nanos() - beganNanos;
             if (reply.correction() != null) {

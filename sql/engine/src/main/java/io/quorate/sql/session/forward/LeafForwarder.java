@@ -6,7 +6,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Trace;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -214,10 +214,10 @@ final class LeafForwarder {
     }
 
     private List<ForwardReply> runAll(List<ForwardRequest> all) {
-        record Run(Promise<ForwardReply> reply, RoundTrips roundTrips) {}
+        record Run(Promise<ForwardReply> reply, Trace trace) {}
         List<Run> runs = new ArrayList<>();
         for (ForwardRequest request : all) {
-            Run run = new Run(new Promise<>(), RoundTrips.fork());
+            Run run = new Run(new Promise<>(), Trace.current().fork());
             runs.add(run);
             node.env()
                     .tasks()
@@ -227,8 +227,7 @@ final class LeafForwarder {
                                 try {
                                     run.reply()
                                             .complete(
-                                                    run.roundTrips()
-                                                            .call(() -> node.runHere(request)));
+                                                    run.trace().call(() -> node.runHere(request)));
                                 } finally {
                                     run.reply()
                                             .complete(
@@ -240,7 +239,7 @@ final class LeafForwarder {
         for (Run run : runs) {
             // Each has a time limit.
             replies.add(run.reply().await());
-            run.roundTrips().join();
+            run.trace().join();
         }
         return replies;
     }

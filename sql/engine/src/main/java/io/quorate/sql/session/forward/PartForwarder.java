@@ -2,6 +2,7 @@ package io.quorate.sql.session.forward;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.sql.exec.NestedTables;
@@ -66,6 +67,7 @@ final class PartForwarder implements PartSender {
             if (Restart.of(error) != Restart.NEEDS_LEADER) {
                 throw error;
             }
+            Trace.current().addRestart(node.env(), error);
             noteCommand(routines.undo());
             return false;
         } finally {

@@ -4,8 +4,9 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Promise;
-import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Slack;
+import io.quorate.common.env.Trace;
+import io.quorate.common.trace.TraceLevel;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.state.NoticeQueue;
@@ -38,7 +39,7 @@ final class PolledCall {
     /// Never throws, since the caller has a receipt or locks to resolve first. [#throwIfInterrupted] must follow.
     CallResult<ForwardReply> send(ForwardRequest request) {
         Cancellation waiting = new Cancellation();
-        RoundTrips roundTrips = RoundTrips.fork();
+        Trace trace = Trace.current().fork();
         env.tasks()
                 .start(
                         "forward",
@@ -46,7 +47,7 @@ final class PolledCall {
                                 waiting.run(
                                         env,
                                         () ->
-                                                roundTrips.run(() ->
+                                                trace.run(() ->
                                                         result.complete(
                                                                 node.call(
                                                                         home,
@@ -63,7 +64,7 @@ final class PolledCall {
         if (result.complete(new CallResult.NoAnswer<>("the run was given up"))) {
             waiting.cancel("its gateway has given the run up");
         }
-        roundTrips.join();
+        trace.join();
         return result.await();
     }
 
@@ -100,7 +101,7 @@ final class PolledCall {
     private RoutineWire.@Nullable Notices poll(boolean cancels, long timeoutNanos) {
         RoutineWire.Poll poll = new RoutineWire.Poll(start.id(), noticesReceived, cancels);
         CallResult<RoutineWire.Progress> answer =
-                new RoundTrips()
+                new Trace(TraceLevel.ROUND_TRIPS)
                         .call(() ->
                                 env.network()
                                         .call(

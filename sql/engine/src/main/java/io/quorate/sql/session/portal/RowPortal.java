@@ -98,6 +98,7 @@ public final class RowPortal implements QueryPortal {
                     if (Restart.of(error) != Restart.NEEDS_LEADER || elsewhere == Forwarding.NONE) {
                         throw error;
                     }
+                    runner.noteRestart(error);
                     close();
                 }
             }

@@ -3,11 +3,20 @@ package io.quorate.sql.session.portal;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Clock;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Trace;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.InternalErrors;
 import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.CopyOutSource;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.internal.trace.Origin;
+import io.quorate.sql.monitor.SessionRecorder;
+import io.quorate.sql.monitor.StatementKey;
+import io.quorate.sql.monitor.StatementRun;
+import io.quorate.sql.parse.ast.TransactionStatement;
+import io.quorate.sql.session.prepared.StatementHandle;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -16,38 +25,53 @@ import org.jspecify.annotations.Nullable;
 /// Measures a client's statement and reports it once, when it completes, fails or is closed half read. The time in
 /// which the client neither fetches rows nor sends COPY data does not count.
 public final class TimedPortal implements QueryPortal {
-    public interface Listener {
-        /// @param rows returned or changed; -1 if the statement failed
-        void finished(long nanos, long rows, long roundTrips);
-    }
-
-    private static final long FAILED = -1;
-
     private final Portal source;
+    private final StatementHandle handle;
+    private final Origin origin;
+    private final StatementKey key;
+    private final boolean controlsTransaction;
     private final Clock clock;
-    private final Listener listener;
+    private final SessionRecorder recorder;
+
+    // The current execution. That of a COPY has many steps.
+    private boolean isExecuting;
+    private long preparationNanos;
     private long nanos;
     private long roundTrips;
+    private long endedNanos;
+
+    /// Of the executions that have ended; null before the first has.
+    private StatementRun.@Nullable Cost cost;
+
     private long rowsFetched;
-    private boolean isSuspended;
     private boolean isReported;
 
-    public TimedPortal(Portal source, Clock clock, Listener listener) {
+    public TimedPortal(
+            Portal source,
+            StatementHandle handle,
+            Origin origin,
+            Clock clock,
+            SessionRecorder recorder) {
         this.source = source;
+        this.handle = handle;
+        this.origin = origin;
         this.clock = clock;
-        this.listener = listener;
+        this.recorder = recorder;
+        key = new StatementKey(origin.role(), origin.databaseOid(), handle.queryId());
+        controlsTransaction =
+                !handle.hasPlan() && handle.statement() instanceof TransactionStatement;
     }
 
     @Override
     public Outcome execute(int rowsMax, RowSink sink) {
         Outcome outcome = timed(() -> source.execute(rowsMax, sink));
         switch (outcome) {
-            case Outcome.Complete(String tag) -> report(rowsOf(tag));
+            case Outcome.Complete(String tag) -> report(rowsOf(tag), null);
             case Outcome.Suspended _ -> {
-                isSuspended = true;
+                endExecution(null);
                 rowsFetched += rowsMax;
             }
-            case Outcome.Empty _ -> {}
+            case Outcome.Empty _ -> endExecution(null);
             case Outcome.CopyIn(CopyInSink in) -> {
                 return new Outcome.CopyIn(new TimedSink(in));
             }
@@ -86,32 +110,72 @@ public final class TimedPortal implements QueryPortal {
     @Override
     public void close() {
         source.close();
-        if (isSuspended) {
-            report(rowsFetched);
+        if (rowsFetched > 0) {
+            report(rowsFetched, null);
         }
     }
 
     private <T extends @Nullable Object> T timed(Supplier<T> step) {
         long beganNanos = clock.nanos();
-        long roundTripsBefore = RoundTrips.soFar();
-        boolean hasFailed = true;
+        Trace trace = recorder.trace();
+        if (!isExecuting) {
+            isExecuting = true;
+            preparationNanos = trace.untakenNanos();
+            recorder.beginExecution(origin, handle.text(), controlsTransaction, beganNanos);
+        }
+        long roundTripsBefore = trace.roundTrips();
+        String sqlState = null;
         try {
-            T result = step.get();
-            hasFailed = false;
-            return result;
+            return step.get();
+        } catch (RuntimeException | Error failure) {
+            sqlState = InternalErrors.sqlStateOf(failure);
+            throw failure;
         } finally {
-            nanos += clock.nanos() - beganNanos;
-            roundTrips += RoundTrips.soFar() - roundTripsBefore;
-            if (hasFailed) {
-                report(FAILED);
+            endedNanos = clock.nanos();
+            nanos += endedNanos - beganNanos;
+            roundTrips += trace.roundTrips() - roundTripsBefore;
+            if (sqlState != null) {
+                report(0, sqlState);
             }
         }
     }
 
-    private void report(long rows) {
-        if (!isReported) {
+    /// Takes its figures from the session's trace, which other portals may use next.
+    private void endExecution(@Nullable String sqlState) {
+        if (!isExecuting) {
+            return;
+        }
+        isExecuting = false;
+        Trace trace = recorder.trace();
+        StatementRun.Cost last =
+                new StatementRun.Cost(
+                        preparationNanos, nanos, roundTrips, trace.take(), trace.takeWaits());
+        cost = cost == null ? last : cost.plus(last);
+        nanos = 0;
+        roundTrips = 0;
+        recorder.endExecution(
+                controlsTransaction ? null : key,
+                handle.text(),
+                handle.writes(),
+                sqlState,
+                endedNanos);
+    }
+
+    private void report(long rows, @Nullable String sqlState) {
+        endExecution(sqlState);
+        if (!isReported && cost != null) {
             isReported = true;
-            listener.finished(nanos, rows, roundTrips);
+            CompiledPlan plan = source instanceof RowPortal ran ? ran.statement().lastPlan() : null;
+            recorder.record(
+                    new StatementRun(
+                            key,
+                            handle.text(),
+                            plan == null ? null : plan.physical(),
+                            handle.takePlanningNanos(),
+                            rows,
+                            sqlState,
+                            cost),
+                    origin);
         }
     }
 
@@ -154,13 +218,13 @@ public final class TimedPortal implements QueryPortal {
         @Override
         public String finish() {
             String tag = timed(sink::finish);
-            report(rowsOf(tag));
+            report(rowsOf(tag), null);
             return tag;
         }
 
         @Override
         public void abort(String reason) {
-            report(FAILED);
+            report(0, ErrorCode.QUERY_CANCELED.sqlState());
             sink.abort(reason);
         }
     }
@@ -195,7 +259,7 @@ public final class TimedPortal implements QueryPortal {
         @Override
         public String tag() {
             String tag = rows.tag();
-            report(rowsOf(tag));
+            report(rowsOf(tag), null);
             return tag;
         }
     }

@@ -5,11 +5,13 @@ import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Clock;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.common.trace.Step;
 import io.quorate.sql.access.AppliedPolicies;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.algebra.BoundStatement;
@@ -60,6 +62,7 @@ public final class StatementPlanner {
 
     private final Binder binder;
     private final Planner planner;
+    private final Env env;
     private final Clock clock;
     private final SessionScope session;
     private final SessionMemory memory;
@@ -84,6 +87,7 @@ public final class StatementPlanner {
             SessionMemory memory) {
         this.binder = binder;
         this.planner = planner;
+        this.env = env;
         clock = env.clock();
         plansMade = env.metrics().counter(PLANS);
         valuePlans = new ValuePlans(session, budget, this::variant);
@@ -151,7 +155,18 @@ public final class StatementPlanner {
         session.transactions().block().requireUsable();
         session.refreshSchema();
         long beganNanos = clock.nanos();
-        return planning.apply(session.schema()).plannedIn(clock.nanos() - beganNanos);
+        return traced("", () -> planning.apply(session.schema()))
+                .plannedIn(clock.nanos() - beganNanos);
+    }
+
+    private <T> T traced(String detail, Supplier<T> planning) {
+        Trace trace = Trace.current();
+        long mark = trace.begin(env);
+        try {
+            return planning.get();
+        } finally {
+            trace.end(env, mark, Step.PLAN, detail);
+        }
     }
 
     /// The plan for one run, if the session's role may run it.
@@ -219,7 +234,7 @@ public final class StatementPlanner {
         long beganNanos = clock.nanos();
         plansMade.increment();
         optimizations++;
-        CompiledPlan plan = planning(statement, work);
+        CompiledPlan plan = traced("optimizer", () -> planning(statement, work));
         optimizingNanos += clock.nanos() - beganNanos;
         return plan;
     }

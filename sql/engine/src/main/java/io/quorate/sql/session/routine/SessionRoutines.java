@@ -1,5 +1,7 @@
 package io.quorate.sql.session.routine;
 
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
@@ -42,6 +44,7 @@ public final class SessionRoutines {
 
     private static final Signature OF_TRIGGERS = new Signature(List.of(), RoutineTypes.TRIGGER);
 
+    private final Env env;
     private final SessionScope session;
     private final Map<String, Language> languages =
             Map.of(
@@ -64,7 +67,8 @@ public final class SessionRoutines {
         }
     }
 
-    public SessionRoutines(SessionScope session) {
+    public SessionRoutines(Env env, SessionScope session) {
+        this.env = env;
         this.session = session;
     }
 
@@ -232,10 +236,17 @@ public final class SessionRoutines {
                 session.transactions().starter().requireGateway();
             }
         }
-        return routine.attributes().isSecurityDefiner()
-                ? session.roles()
-                        .asDefiner(definerOf(routine, schema), () -> withSettings(settings, call))
-                : withSettings(settings, call);
+        Trace trace = Trace.current();
+        trace.openSpan(env);
+        try {
+            return routine.attributes().isSecurityDefiner()
+                    ? session.roles()
+                            .asDefiner(
+                                    definerOf(routine, schema), () -> withSettings(settings, call))
+                    : withSettings(settings, call);
+        } finally {
+            trace.closeSpan(env, "routine", routine.name());
+        }
     }
 
     /// AS OF SYSTEM TIME must not lend a role's privileges through a routine that no longer does.

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Shortcut;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.region.api.RowLock;
@@ -548,6 +549,7 @@ public final class StatementRunner {
                     if (!attempts.retryAfter(error)) {
                         throw error;
                     }
+                    noteRestart(error);
                 }
                 mark.restore();
                 usage.restartAttempt();
@@ -556,6 +558,11 @@ public final class StatementRunner {
         } finally {
             usage.endAttempt();
         }
+    }
+
+    /// Counts a restart of the running statement.
+    public void noteRestart(QuorateException cause) {
+        Trace.current().addRestart(functions.env(), cause);
     }
 
     Admitted admit(RowStatement statement, Admission.TransactionSource source, boolean isFirstRun) {

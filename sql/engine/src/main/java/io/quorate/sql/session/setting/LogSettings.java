@@ -3,7 +3,9 @@ package io.quorate.sql.session.setting;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.monitor.MonitorSettings;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -13,9 +15,12 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /// Applies the cluster settings for logging on one node. Where the cluster has no value, the node's own option counts. Thread-safe.
-public final class LogSettings {
+public final class LogSettings implements MonitorSettings {
     public static final String LEVEL = "log_min_messages";
     private static final String SLOW = "log_min_duration_statement";
+    private static final String RECORDED = "slow_statement_threshold";
+    private static final long RECORDED_MILLIS_DEFAULT = 100;
+    private static final String LOGGED = "log_slow_and_failed";
     private static final String CONNECTIONS = "log_connections";
     private static final String STATEMENT = "log_statement";
     private static final NumberRule DURATION = new NumberRule(true, "ms", -1, Integer.MAX_VALUE);
@@ -24,6 +29,8 @@ public final class LogSettings {
             List.of(
                     define(LEVEL, "warning", LogSettings::acceptLevel),
                     define(SLOW, "-1", DURATION),
+                    define(RECORDED, RECORDED_MILLIS_DEFAULT + "ms", DURATION),
+                    define(LOGGED, "sample", ValueRule.oneOf("off", "sample", "all")),
                     define(CONNECTIONS, "off", ValueRule.bool()),
                     define(STATEMENT, "none", LogSettings::acceptStatements));
 
@@ -40,6 +47,7 @@ public final class LogSettings {
     private final Supplier<@Nullable Catalog> catalog;
     private volatile long ownSlowMillis = -1;
     private volatile long slowMillis = -1;
+    private volatile long recordedMillis = RECORDED_MILLIS_DEFAULT;
     private @Nullable Level level; // guarded by this
     private @Nullable Consumer<@Nullable Level> levelListener; // guarded by this
 
@@ -52,6 +60,8 @@ public final class LogSettings {
     public synchronized void refresh() {
         String slow = stored(SLOW);
         slowMillis = slow == null ? ownSlowMillis : DURATION.amount(slow);
+        String recorded = stored(RECORDED);
+        recordedMillis = recorded == null ? RECORDED_MILLIS_DEFAULT : DURATION.amount(recorded);
         String name = stored(LEVEL);
         Level wanted = name == null ? null : levelOf(name);
         if (levelListener != null && wanted != level) {
@@ -76,7 +86,18 @@ public final class LogSettings {
         refresh();
     }
 
-    /// Statements that take at least this long are logged; -1 for none.
+    @Override
+    public long recordedMillis() {
+        return recordedMillis;
+    }
+
+    @Override
+    public Logged logged() {
+        String value = stored(LOGGED);
+        return value == null ? Logged.SAMPLE : Logged.valueOf(value.toUpperCase(Locale.ROOT));
+    }
+
+    @Override
     public long slowMillis() {
         return slowMillis;
     }

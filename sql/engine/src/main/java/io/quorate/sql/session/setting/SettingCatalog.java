@@ -129,6 +129,7 @@ final class SettingCatalog {
         applied("statement_timeout", "0", TIMEOUT);
         applied(Settings.TEMP_FILE_LIMIT, "-1", FILE_LIMIT);
         applied("TimeZone", "UTC", input -> Zones.setting(input.value()));
+        applied("tracing", "off", bool());
         applied("transaction_deferrable", "off", bool());
         applied("transaction_isolation", "read committed", SettingCatalog::isolation);
         applied("transaction_mode", "pessimistic", oneOf("pessimistic", "optimistic"));

@@ -22,7 +22,8 @@ public record StatementSettings(
         boolean isReplica,
         ReadConsistency readConsistency,
         long stalenessMillisMax,
-        boolean forwards) {
+        boolean forwards,
+        boolean traces) {
     /// Which replicas answer reads, and how fresh.
     public enum ReadConsistency {
         LEADER,
@@ -57,7 +58,8 @@ public record StatementSettings(
                 value.apply(Settings.REPLICATION_ROLE).equals("replica"),
                 ReadConsistency.valueOf(value.apply("read_consistency").toUpperCase(Locale.ROOT)),
                 SettingCatalog.STALENESS.amount(value.apply("max_staleness")),
-                value.apply("statement_forwarding").equals("on"));
+                value.apply("statement_forwarding").equals("on"),
+                value.apply("tracing").equals("on"));
     }
 
     /// -1 for no limit.

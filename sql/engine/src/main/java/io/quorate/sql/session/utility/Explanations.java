@@ -2,7 +2,7 @@ package io.quorate.sql.session.utility;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.scope.DeclaredParameters;
@@ -174,7 +174,7 @@ final class Explanations {
         summary.put("Planning Time", (planned - start) / 1e6);
         PlanReport report;
         if (options.measures()) {
-            long roundTripsBefore = RoundTrips.soFar();
+            long roundTripsBefore = Trace.current().roundTrips();
             ForwardedResult forwarded;
             try (portal) {
                 portal.execute(
@@ -194,7 +194,7 @@ final class Explanations {
             summary.put(
                     report.hasStages() ? "Keys Read Outside Stages" : "Keys Read",
                     report.keysRead());
-            summary.put("Round Trips", RoundTrips.soFar() - roundTripsBefore);
+            summary.put("Round Trips", Trace.current().roundTrips() - roundTripsBefore);
             summary.put("Node", (long) (forwarded == null ? node : forwarded.node()).value());
             summary.put("Execution Time", executionMillis);
         } else {

@@ -3,7 +3,9 @@ package io.quorate.sql.exec.distributed;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.trace.Step;
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
@@ -266,6 +268,8 @@ public final class ClusterStages implements Stages {
     /// All rows; null where they have to be made at the gateway.
     private @Nullable RowSource collect(StagedQuery query, ExecutionContext context) {
         @Nullable HeldRows[] collected = new HeldRows[query.outputCount()];
+        Trace trace = Trace.current();
+        long mark = trace.begin(env);
         boolean isComplete = false;
         try {
             while (!isComplete) {
@@ -284,6 +288,8 @@ public final class ClusterStages implements Stages {
             }
             return new CollectedRows(List.of(collected));
         } finally {
+            trace.addKeysRead(query.keysRead());
+            trace.end(env, mark, Step.STAGES);
             if (!isComplete) {
                 for (HeldRows rows : collected) {
                     if (rows != null) {

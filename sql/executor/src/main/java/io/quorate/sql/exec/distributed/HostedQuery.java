@@ -4,14 +4,18 @@ import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.common.trace.TraceLevel;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.exec.spill.ShuffleOutput;
 import io.quorate.sql.internal.job.TaskGroup;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +37,10 @@ final class HostedQuery {
     private final StageTask.Surroundings around;
     private final Env env;
     private final Semaphore turns;
+
+    /// The keys that finished tasks have read. The next reply takes them to the gateway.
+    private final AtomicLong unreportedKeys = new AtomicLong();
+
     private final Promise<Boolean> end = new Promise<>();
     private final TaskGroup<TaskId, StageReply> tasks;
     private volatile long heardNanos;
@@ -87,6 +95,7 @@ final class HostedQuery {
         heard();
         tasks.start(request.task(), () -> carryOut(request));
         StageReply reply = tasks.poll(request.task(), PATIENCE_NANOS);
+        Trace.current().addKeysRead(unreportedKeys.getAndSet(0));
         return reply == null ? new StageReply.Running() : reply;
     }
 
@@ -94,7 +103,11 @@ final class HostedQuery {
         turns.acquireUninterruptibly();
         try (MemoryAccount account = new MemoryAccount(around.memory().heap().clients())) {
             StageTask work = new StageTask(around, request.assignment());
-            StageTask.Result result = new StatementMemory(account).call(work::run);
+            Trace trace = new Trace(TraceLevel.BREAKDOWN);
+            trace.setPropagated(ClusterFeature.TRACES.isActive(around.env()));
+            StageTask.Result result =
+                    trace.call(() -> new StatementMemory(account).call(work::run));
+            unreportedKeys.addAndGet(trace.keysRead());
             if (result.output() != null) {
                 around.outputs().increment();
                 hold(request.task(), result.output());

@@ -6,6 +6,7 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.exec.distributed.StageRequest.Assignment;
@@ -43,6 +44,12 @@ final class StagedQuery implements AutoCloseable {
     private static final int ATTEMPTS_MAX = 20;
 
     private final Env env;
+
+    /// The parent of the traces of its calls, which run on other threads than the statement.
+    private final Trace trace = Trace.current().fork();
+
+    private final AtomicLong keysRead = new AtomicLong();
+
     private final StageNodes nodes;
     private final long number;
     private final Timestamp snapshot;
@@ -150,6 +157,11 @@ final class StagedQuery implements AutoCloseable {
 
     private List<Task> tasksOf(Collection<Integer> stages) {
         return stages.stream().flatMap(stage -> tasks.get(stage).stream()).toList();
+    }
+
+    /// How many keys its finished tasks have read.
+    long keysRead() {
+        return keysRead.get();
     }
 
     /// How many outputs [#start] answers with.
@@ -334,8 +346,11 @@ final class StagedQuery implements AutoCloseable {
                         fileBytesMax);
         StageRequest request = new StageRequest.Run(id, assignment);
         for (int unanswered = 0; unanswered < UNANSWERED_MAX && !over.isDone(); ) {
+            Trace ofCall = trace.fork();
             CallResult<StageReply> result =
-                    env.network().call(node, StageWire.SERVICE, request, CALL_NANOS);
+                    ofCall.call(
+                            () -> env.network().call(node, StageWire.SERVICE, request, CALL_NANOS));
+            keysRead.addAndGet(ofCall.keysRead());
             if (!(result instanceof CallResult.Answered<StageReply>(StageReply reply))) {
                 if (++unanswered < UNANSWERED_MAX) {
                     env.tasks().sleepNanos(PAUSE_NANOS);

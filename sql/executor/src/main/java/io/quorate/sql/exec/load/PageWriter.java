@@ -5,7 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
-import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Trace;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.region.api.LoadPage;
 import io.quorate.region.api.RegionReply.KeyValue;
@@ -59,8 +59,7 @@ public final class PageWriter implements KeySink {
     /// The error of the page's keys from one on.
     private record Errors(ByteSlice from, @Nullable DuplicateError duplicate) {}
 
-    private record Sent(
-            Promise<Ended> end, List<Errors> errors, long heldBytes, RoundTrips roundTrips) {}
+    private record Sent(Promise<Ended> end, List<Errors> errors, long heldBytes, Trace trace) {}
 
     private record Ended(@Nullable KeyValue duplicate, @Nullable Throwable failure) {}
 
@@ -137,7 +136,7 @@ public final class PageWriter implements KeySink {
             return;
         }
         awaitAllBut(underWayMax - 1);
-        Sent sent = new Sent(new Promise<>(), ofPage, heldBytes, RoundTrips.fork());
+        Sent sent = new Sent(new Promise<>(), ofPage, heldBytes, Trace.current().fork());
         memory.take(sent.heldBytes());
         boolean splits = regionBytes >= loader.regionBytesMax() / 2;
         regionBytes = bytes + (splits ? 0 : regionBytes);
@@ -151,7 +150,7 @@ public final class PageWriter implements KeySink {
                         ? () -> splitAt(full.first(), earlier, split)
                         : () -> Cancellation.await(split);
         Runnable loading = Cancellation.shared(env, () -> load(prepare, full, sent.end()));
-        env.tasks().start("load-page", () -> sent.roundTrips().run(loading));
+        env.tasks().start("load-page", () -> sent.trace().run(loading));
     }
 
     private void splitAt(ByteSlice key, List<Sent> earlier, Promise<Boolean> done) {
@@ -178,7 +177,7 @@ public final class PageWriter implements KeySink {
         while (underWay.size() > count) {
             Sent first = underWay.removeFirst();
             Ended ended = Cancellation.await(first.end());
-            first.roundTrips().join();
+            first.trace().join();
             memory.release(first.heldBytes());
             if (ended.failure() != null) {
                 throw InternalErrors.ofStatement(ended.failure());

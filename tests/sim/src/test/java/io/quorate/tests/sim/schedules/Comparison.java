@@ -59,6 +59,7 @@ final class Comparison implements AutoCloseable {
                 ours = runner.run(schedule);
             }
             check = runner.checkTables();
+            runner.checkTraces();
         } catch (AssertionError broken) {
             close();
             return new Verdict(

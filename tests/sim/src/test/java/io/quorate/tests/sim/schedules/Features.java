@@ -72,7 +72,16 @@ final class Features {
         if (ReferenceSeeds.includes(seed + 1)) {
             referenceTables(grammar);
         }
+        // It has no statements that a schedule could prefer, so it is not in the list.
+        if (seed % 3 == 1) {
+            tracing(grammar);
+        }
         return grammar;
+    }
+
+    /// Tracing must change no answer, whatever the statements do.
+    private static void tracing(Grammar g) {
+        g.schema.placement().add(Schema.TRACING);
     }
 
     /// Rows 1 and 2 exist, and keys 3 and 4 are free. Row 5 is what a scan finds after it has waited for both.

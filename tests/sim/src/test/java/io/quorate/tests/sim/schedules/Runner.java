@@ -69,6 +69,8 @@ final class Runner {
         require(observer, "COMMIT");
         if (isQuorate) {
             schema.placement().forEach(sql -> require(observer, sql));
+            require(observer, "RESET tracing");
+            sessions.forEach(each -> require(each, isTraced() ? Schema.TRACING : "RESET tracing"));
         }
     }
 
@@ -115,6 +117,24 @@ final class Runner {
     /// Quorate's answer to a check of all indexes and constraints.
     String checkTables() {
         return observer.ask(schema.checkSql());
+    }
+
+    /// Throws if the last trace of a session has a span that was not closed in its turn.
+    void checkTraces() {
+        for (Connection session : isTraced() ? sessions : List.<Connection>of()) {
+            String misplaced =
+                    require(
+                            session,
+                            "SELECT count(*) FROM quorate_internal.last_trace WHERE span ~ 'unfinished|   statement| transaction' OR span !~ '^( |transaction)'");
+            if (!misplaced.equals("0")) {
+                throw new AssertionError(
+                        "a broken trace: " + session.ask("TABLE quorate_internal.last_trace"));
+            }
+        }
+    }
+
+    private boolean isTraced() {
+        return schema.placement().contains(Schema.TRACING);
     }
 
     private void reset(List<Settings> wanted) {

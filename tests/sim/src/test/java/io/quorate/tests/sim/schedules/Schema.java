@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 ///
 /// @param tables referenced tables come first
 /// @param definitions the DDL
-/// @param placement statements that only Quorate runs: hash-sharding, reference tables, splits and leader transfers
+/// @param placement statements that only Quorate runs: hash-sharding, reference tables, splits, leader transfers and tracing
 /// @param inserts the statements that add the first rows
 /// @param probes queries for the final state of objects other than tables
 record Schema(
@@ -22,6 +22,9 @@ record Schema(
     static final String REINSTALL = "reinstall";
 
     private static final String SET_REFERENCE = " SET (reference)";
+
+    /// In `placement`, it applies to all sessions.
+    static final String TRACING = "SET tracing = on";
 
     static Schema empty() {
         return new Schema(

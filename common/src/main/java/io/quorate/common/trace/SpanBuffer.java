@@ -1,0 +1,76 @@
+package io.quorate.common.trace;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The spans of one trace on one node, up to a limit. A span gets its id when it begins, so a full buffer still takes the parents
+/// of the spans that it has. For any thread.
+public final class SpanBuffer {
+    public static final int SPANS_MAX = 2_000;
+
+    /// The id of every span that began after the buffer was full.
+    private static final int DROPPED = -1;
+
+    private final List<Span> spans = new ArrayList<>();
+    private int lastId;
+    private int dropped;
+
+    public synchronized int nextId() {
+        if (isFull()) {
+            dropped = Math.clamp(dropped + 1L, 0, Integer.MAX_VALUE);
+            return DROPPED;
+        }
+        return ++lastId;
+    }
+
+    public synchronized boolean isFull() {
+        return lastId == SPANS_MAX;
+    }
+
+    public synchronized void add(Span span) {
+        if (span.id() != DROPPED) {
+            spans.add(span);
+        }
+    }
+
+    /// Adds the spans of another node under that of the call. Their clock is unrelated, so they are centred in the call's time.
+    public synchronized void addRemote(
+            TraceReport report, int call, long sentNanos, long answeredNanos) {
+        dropped = Math.clamp((long) dropped + report.droppedSpans(), 0, Integer.MAX_VALUE);
+        if (report.spans().isEmpty()) {
+            return;
+        }
+        Span root = report.spans().getFirst();
+        long shiftNanos =
+                sentNanos
+                        + Math.max(0, answeredNanos - sentNanos - root.nanos()) / 2
+                        - root.startNanos();
+        Map<Integer, Integer> ids = new HashMap<>();
+        for (Span span : report.spans()) {
+            int id = nextId();
+            ids.put(span.id(), id);
+            add(
+                    new Span(
+                            id,
+                            ids.getOrDefault(span.parent(), call),
+                            span.node(),
+                            span.name(),
+                            span.detail(),
+                            span.startNanos() + shiftNanos,
+                            span.nanos(),
+                            span.lockWait()));
+        }
+    }
+
+    /// Those that have ended, in the order of their ids.
+    public synchronized List<Span> spans() {
+        return spans.stream().sorted(Comparator.comparingInt(Span::id)).toList();
+    }
+
+    public synchronized int dropped() {
+        return dropped;
+    }
+}

@@ -1,0 +1,11 @@
+package io.quorate.common.trace;
+
+/// How much a trace collects. Each level includes those before it.
+public enum TraceLevel {
+    /// For background work, and between nodes before cluster version 5.
+    ROUND_TRIPS,
+
+    /// A [Breakdown] and the longest lock waits, for every statement of a client.
+    BREAKDOWN,
+    SPANS
+}

@@ -1,0 +1,41 @@
+package io.quorate.sql.monitor;
+
+import io.quorate.common.broadcast.Broadcast;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.Service;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.version.ClusterFeature;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// A list that each node computes, gathered from those that answer. Before cluster version 5 only this node is asked.
+final class NodeLists<Q, T> {
+    private final Env env;
+    private final Supplier<List<NodeId>> nodes;
+    private final Broadcast<Q, List<T>> broadcast;
+
+    NodeLists(
+            Env env,
+            Supplier<List<NodeId>> nodes,
+            Service<Q, List<T>> service,
+            long timeoutNanos,
+            Function<Q, List<T>> own) {
+        this.env = env;
+        this.nodes = nodes;
+        broadcast = new Broadcast<>(env, service, timeoutNanos, own);
+        env.network().serve(service, (_, question) -> own.apply(question));
+    }
+
+    Stream<T> ask(Q question) {
+        Map<NodeId, List<T>> lists =
+                broadcast.ask(
+                        ClusterFeature.TRACES.isActive(env) ? nodes.get() : List.of(env.node()),
+                        question);
+        Cancellation.check();
+        return lists.values().stream().flatMap(List::stream);
+    }
+}

@@ -1,0 +1,153 @@
+package io.quorate.sql.monitor;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Trace;
+import io.quorate.common.trace.Span;
+import io.quorate.common.trace.SpanBuffer;
+import io.quorate.common.trace.Wait;
+import io.quorate.sql.internal.trace.LockWait;
+import io.quorate.sql.internal.trace.Origin;
+import io.quorate.sql.internal.trace.TraceParent;
+import io.quorate.sql.internal.trace.TransactionTrace;
+import io.quorate.sql.internal.trace.TransactionTrace.Entry;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The trace of a transaction while it is recorded. For the session's thread until [#end].
+final class OpenTrace {
+    private static final int STATEMENT_CHARS_MAX = 500;
+
+    private final Env env;
+    private final Trace trace;
+    private final String id;
+    private final long startMillis;
+    private final SpanBuffer buffer = new SpanBuffer();
+    private final int rootId;
+
+    // By the ids of spans.
+    private final Map<Integer, TraceParent> traceParents = new HashMap<>();
+    private final Map<Integer, String> sqlStates = new HashMap<>();
+
+    private boolean isInStatement;
+    private int statements;
+    private String query = "";
+
+    OpenTrace(Env env, Trace trace) {
+        this.env = env;
+        this.trace = trace;
+        id =
+                HexFormat.of().toHexDigits(env.random().nextLong())
+                        + HexFormat.of().toHexDigits(env.random().nextLong() | 1);
+        startMillis = env.clock().wallMillis();
+        trace.recordInto(buffer);
+        trace.openSpan(env);
+        rootId = trace.spanId();
+    }
+
+    String id() {
+        return id;
+    }
+
+    /// How many have run or failed.
+    int statements() {
+        return statements;
+    }
+
+    boolean hasTraceParent() {
+        return !traceParents.isEmpty();
+    }
+
+    /// Begins the span of a statement, unless an earlier message of the statement has.
+    void openStatement(@Nullable TraceParent parent) {
+        if (!isInStatement) {
+            isInStatement = true;
+            trace.openSpan(env);
+        }
+        if (parent != null) {
+            traceParents.putIfAbsent(rootId, parent);
+            traceParents.put(trace.spanId(), parent);
+        }
+    }
+
+    void closeStatement(String sql, boolean controlsTransaction, @Nullable String sqlState) {
+        openStatement(null);
+        statements++;
+        String text =
+                trace.spanId() > 0
+                        ? NormalizedStatement.limit(
+                                new NormalizedStatement(sql).text(), STATEMENT_CHARS_MAX)
+                        : "";
+        if (query.isEmpty() && !controlsTransaction) {
+            query = text;
+        }
+        if (sqlState != null) {
+            noteFailure(sqlState);
+        }
+        isInStatement = false;
+        trace.closeSpan(env, "statement", text);
+    }
+
+    /// Marks the statement as failed, or between statements the transaction.
+    void noteFailure(String sqlState) {
+        sqlStates.put(trace.spanId(), sqlState);
+    }
+
+    /// Ends the span of a statement that was only prepared, if there is one.
+    void closePreparation() {
+        if (isInStatement) {
+            isInStatement = false;
+            trace.closeSpan(env, "prepare", "");
+        }
+    }
+
+    /// Stops recording, and returns the spans. The root is first.
+    List<Span> end() {
+        // A stack overflow can leave spans open.
+        while (trace.spanId() != rootId && trace.spanId() != 0) {
+            trace.closeSpan(env, "unfinished", "");
+        }
+        trace.closeSpan(env, "transaction", "");
+        trace.recordInto(null);
+        return buffer.spans();
+    }
+
+    /// Arranges the spans as a tree. Those under a span that had not ended are left out: nothing waited for them.
+    TransactionTrace assemble(List<Span> spans, Origin owner, Function<Wait, LockWait> describe) {
+        record Visit(Span span, int parent, int depth) {}
+        Map<Integer, List<Span>> children =
+                spans.stream().collect(Collectors.groupingBy(Span::parent));
+        Span root = spans.getFirst();
+        List<Entry> entries = new ArrayList<>();
+        Deque<Visit> open = new ArrayDeque<>(List.of(new Visit(root, 0, 0)));
+        while (!open.isEmpty()) {
+            Visit visit = open.pop();
+            Span span = visit.span();
+            Wait wait = span.lockWait();
+            entries.add(
+                    new Entry(
+                            entries.size() + 1,
+                            visit.parent(),
+                            visit.depth(),
+                            span.node(),
+                            span.name(),
+                            span.detail(),
+                            Math.max(0, span.startNanos() - root.startNanos()),
+                            span.nanos(),
+                            wait == null ? null : describe.apply(wait),
+                            traceParents.get(span.id()),
+                            sqlStates.get(span.id())));
+            for (Span child : children.getOrDefault(span.id(), List.of()).reversed()) {
+                open.push(new Visit(child, entries.size(), visit.depth() + 1));
+            }
+        }
+        return new TransactionTrace(id, startMillis, owner, query, entries, buffer.dropped());
+    }
+}
