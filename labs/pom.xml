@@ -19,5 +19,6 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-txn</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
   </dependencies>
 </project>

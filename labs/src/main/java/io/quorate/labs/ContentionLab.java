@@ -1,26 +1,35 @@
 package io.quorate.labs;
 
+import static io.quorate.labs.LabCluster.N3;
+
 import io.quorate.common.check.Check;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.labs.timeline.Timeline;
+import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.region.internal.RegionCall;
 import io.quorate.sim.SimWorld;
+import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /// On a hot row, pessimistic transactions wait and optimistic ones fail and repeat. Neither loses an update.
-final class ContentionLab {
+final class ContentionLab implements Tap {
     private static final String INCREMENT = "UPDATE counter SET n = n + 1 WHERE id = 1";
     private static final int CLIENTS = 6;
     private static final int INCREMENTS = 10;
 
     private final SimWorld world;
     private final Timeline timeline;
+    private final LabCluster cluster;
     private final List<LabClient> clients = new ArrayList<>();
 
-    private ContentionLab(SimWorld world, Timeline timeline) {
-        this.world = world;
-        this.timeline = timeline;
-        LabCluster cluster = new LabCluster(world, timeline, LabCluster.Routing.DIRECT);
+    private ContentionLab(LabRun run) {
+        world = run.world();
+        timeline = run.timeline();
+        cluster = new LabCluster(run, LabCluster.Routing.TAPPED);
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(
                     cluster.connect(
@@ -30,10 +39,19 @@ final class ContentionLab {
                 .setUp(
                         "CREATE TABLE counter (id int PRIMARY KEY, n int)",
                         "INSERT INTO counter VALUES (1, 0)");
+        cluster.lead("counter", N3);
+        clients.forEach(client -> client.setUp("SELECT n FROM counter"));
     }
 
-    static void run(SimWorld world, Timeline timeline) {
-        ContentionLab lab = new ContentionLab(world, timeline);
+    static void run(LabRun run) {
+        Timeline timeline = run.timeline();
+        ContentionLab lab = new ContentionLab(run);
+        if (run.isRuleOff()) {
+            lab.cluster.tap(lab);
+            lab.collide("optimistic");
+            lab.load();
+            return;
+        }
         timeline.check(
                 "the second optimistic transaction fails at COMMIT",
                 lab.collide("optimistic").equals("did not wait, ERROR 40001"));
@@ -42,6 +60,11 @@ final class ContentionLab {
                 "the second pessimistic transaction waits and commits",
                 lab.collide("pessimistic").equals("waited, COMMIT"));
         timeline.check("pessimistic transactions never repeat", lab.load() == 0);
+        timeline.explain(
+                """
+                An optimistic transaction takes no lock, finds the conflict at COMMIT and repeats
+                its work. A pessimistic one waits for the lock, and then reads the newest value.
+                """);
     }
 
     /// Returns what happened to the second of two overlapping increments.
@@ -49,20 +72,25 @@ final class ContentionLab {
         clients.forEach(client -> client.setUp("SET transaction_mode = " + mode));
         LabClient first = clients.get(0);
         LabClient second = clients.get(1);
-        first.setUp("BEGIN");
+        first.setUp("UPDATE counter SET n = 0", "BEGIN");
         second.setUp("BEGIN");
-        timeline.part("transaction_mode = " + mode);
+        timeline.part("Two %s transactions increment a counter that is 0.".formatted(mode));
         first.run(INCREMENT);
         Promise<LabClient.Answer> update = second.start(INCREMENT);
         world.runFor(Duration.ofMillis(100));
         boolean waited = !update.isDone();
         first.finish(first.start("COMMIT"));
         second.finish(update);
-        return (waited ? "waited, " : "did not wait, ") + second.run("COMMIT").text();
+        LabClient.Answer commit = second.run("COMMIT");
+        timeline.check(
+                "the counter equals the number of commits",
+                first.run("SELECT n FROM counter").is(commit.is("COMMIT") ? "2" : "1"));
+        return (waited ? "waited, " : "did not wait, ") + commit.text();
     }
 
     /// Returns how many transactions had to be repeated.
     private int load() {
+        timeline.skipMessages();
         LabClient first = clients.getFirst();
         first.setUp("UPDATE counter SET n = 0");
         long startNanos = world.nowNanos();
@@ -74,7 +102,7 @@ final class ContentionLab {
                 world, "the clients finish", () -> runs.stream().allMatch(Promise::isDone));
         int repeats = runs.stream().mapToInt(run -> Check.present(run.peek(), "it is done")).sum();
         timeline.event(
-                "all",
+                "",
                 "%d clients commit %d increments each in %d ms, with %d retries"
                         .formatted(
                                 CLIENTS,
@@ -85,6 +113,40 @@ final class ContentionLab {
                 "no increment is lost",
                 first.run("SELECT n FROM counter").is(Integer.toString(CLIENTS * INCREMENTS)));
         return repeats;
+    }
+
+    /// Turns the rule off: a write claims to have read its row just now.
+    @Override
+    public RegionCall rewrite(NodeId from, RegionCall call) {
+        if (!(call.request() instanceof RegionRequest.Prewrite write)
+                || !CallTexts.isRow(write.primary())) {
+            return call;
+        }
+        if (timeline.recordsMessages()) {
+            timeline.fault(from, "asks for no check of changes since its read (rule off)");
+        }
+        Timestamp now = cluster.freshTimestamp(from);
+        List<Mutation> unchecked =
+                write.mutations().stream()
+                        .map(each ->
+                                new Mutation(
+                                        each.kind(),
+                                        each.key(),
+                                        each.value(),
+                                        each.mustNotExist(),
+                                        each.pessimistic(),
+                                        now))
+                        .toList();
+        return RegionCall.of(
+                new RegionRequest.Prewrite(
+                        write.header(),
+                        unchecked,
+                        write.primary(),
+                        write.start(),
+                        now,
+                        write.ttlMillis(),
+                        write.onePhase(),
+                        write.maxCommit()));
     }
 
     private static int increment(LabClient client) {

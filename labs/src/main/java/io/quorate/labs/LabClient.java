@@ -4,12 +4,14 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.labs.timeline.Timeline;
 import io.quorate.sim.SimWorld;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -65,19 +67,29 @@ final class LabClient {
         return answer.rows();
     }
 
-    /// Runs a statement and prints it with its answer.
+    /// Runs a statement and records it with its answer.
     Answer run(String sql) {
-        Answer answer = world.call(env, () -> execute(sql));
-        timeline.event(name, sql + " -> " + describe(answer));
-        return answer;
+        return finish(start(sql));
     }
 
-    /// Begins a statement. It is printed now, and its answer when that comes.
+    /// As [#run], and records how long it took.
+    Answer timed(String sql) {
+        return finish(start(sql, true));
+    }
+
+    /// Begins a statement. It is recorded now, and its answer when that comes.
     Promise<Answer> start(String sql) {
-        timeline.event(name, sql);
+        return start(sql, false);
+    }
+
+    private Promise<Answer> start(String sql, boolean isTimed) {
+        timeline.statement(name, env.node(), sql);
+        long startNanos = world.nowNanos();
         return inBackground(() -> {
             Answer answer = execute(sql);
-            timeline.event(name, "-> " + describe(answer));
+            String time =
+                    String.format(Locale.ROOT, " (%.1f ms)", (world.nowNanos() - startNanos) / 1e6);
+            timeline.result(env.node(), name, describe(answer) + (isTimed ? time : ""));
             return answer;
         });
     }
@@ -104,7 +116,11 @@ final class LabClient {
                 Portal.Outcome outcome =
                         portal.execute(
                                 0,
-                                row -> rows.add(Arrays.stream(row).map(String::valueOf).toList()));
+                                row ->
+                                        rows.add(
+                                                Arrays.stream(row)
+                                                        .map(LabClient::textOf)
+                                                        .toList()));
                 session.sync();
                 return new Answer(
                         rows,
@@ -115,6 +131,11 @@ final class LabClient {
                 return new Answer(List.of(), "", error);
             }
         });
+    }
+
+    /// An array of integers is shown without the name of its type.
+    private static String textOf(@Nullable Object value) {
+        return String.valueOf(value).replace("int4[", "[");
     }
 
     private static String describe(Answer answer) {

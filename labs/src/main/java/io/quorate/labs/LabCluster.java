@@ -5,10 +5,13 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Shortcut;
+import io.quorate.labs.timeline.Timeline;
 import io.quorate.raftstore.Founding;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
 import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
@@ -29,6 +32,7 @@ import io.quorate.sim.SimWorld;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.tso.TsoNode;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.TxnFaults;
 import java.time.Duration;
@@ -60,7 +64,9 @@ final class LabCluster {
     private final Timeline timeline;
     private final Routing routing;
     private final Map<NodeId, Node> nodes = new TreeMap<>();
-    private TappedEnv.Tap tap = TappedEnv.Tap.NONE;
+    private final Observer observer;
+    private Tap tap = Tap.NONE;
+    private boolean isPlacing;
 
     enum Routing {
         /// As in production: a node calls its own replicas directly.
@@ -74,22 +80,31 @@ final class LabCluster {
             Env env,
             NodeDirectory directory,
             RaftStore raft,
+            StorageEngine engine,
+            RegionStore regions,
             TsoNode tso,
             RegionRouter router,
             QuorateSql sql) {}
 
-    LabCluster(SimWorld world, Timeline timeline, Routing routing) {
-        this.world = world;
-        this.timeline = timeline;
+    LabCluster(LabRun run, Routing routing) {
+        this.world = run.world();
+        this.timeline = run.timeline();
+        this.observer = new Observer(world, timeline);
         this.routing = routing;
+        // A statement runs on its gateway, so that its requests are messages between nodes.
+        world.decline(Shortcut.FORWARD);
         for (NodeId id : NODES) {
             Supplier<StorageEngine> engines = StorageEngines.inMemory();
-            world.machine(id).start(machine -> nodes.put(id, open(machine, engines.get())));
+            world.machine(id).start(machine -> started(id, open(machine, engines.get())));
         }
         await("the nodes start", () -> nodes.size() == NODES.size());
     }
 
-    void tap(TappedEnv.Tap next) {
+    Observer observer() {
+        return observer;
+    }
+
+    void tap(Tap next) {
         tap = next;
     }
 
@@ -104,8 +119,19 @@ final class LabCluster {
         return new LabClient(name, world, timeline, node.env(), session);
     }
 
-    /// Gives the table's regions, in key order, these leaders.
+    /// Shows the messages, logs and locks of the table's regions, and returns their groups.
+    List<GroupId> watch(String table) {
+        List<GroupId> groups =
+                connect("admin", N1).rows("SHOW REGIONS FROM TABLE " + table).stream()
+                        .map(region -> new GroupId(Long.parseLong(region.getFirst())))
+                        .toList();
+        groups.forEach(group -> observer.watch(group, "region " + group.value()));
+        return groups;
+    }
+
+    /// Gives the table's regions, in key order, these leaders, and [watches][#watch] them.
     void lead(String table, NodeId... leaders) {
+        watch(table);
         LabClient admin = connect("admin", N1);
         for (int attempt = 0;
                 !requestLeaders(admin.rows("SHOW REGIONS FROM TABLE " + table), leaders);
@@ -153,6 +179,7 @@ final class LabCluster {
 
     /// Lets the running nodes watch their health and move leaders. Without it, leaders stay where a lab puts them.
     void startPlacement() {
+        isPlacing = true;
         for (Node node : nodes.values()) {
             world.run(node.env(), () -> place(node));
         }
@@ -191,8 +218,17 @@ final class LabCluster {
         return node(id).raft().clusterHealth();
     }
 
-    boolean isUp(NodeId id) {
-        return nodes.containsKey(id);
+    RaftStore raft(NodeId id) {
+        return node(id).raft();
+    }
+
+    StorageEngine engine(NodeId id) {
+        return node(id).engine();
+    }
+
+    /// On a simulated thread of that node.
+    Timestamp freshTimestamp(NodeId id) {
+        return node(id).tso().oracle().next();
     }
 
     long metric(NodeId id, String name) {
@@ -203,13 +239,14 @@ final class LabCluster {
     void kill(NodeId id) {
         world.machine(id).kill();
         nodes.remove(id);
-        timeline.event(id, "is killed");
+        observer.stopped(id);
+        timeline.fault(id, "is killed");
     }
 
     void restart(NodeId id) {
         world.machine(id).restart();
-        timeline.event(id, "restarts");
         await(id + " starts", () -> nodes.containsKey(id));
+        timeline.event(id, "has restarted");
     }
 
     void await(String what, BooleanSupplier condition) {
@@ -226,11 +263,19 @@ final class LabCluster {
         return Check.present(nodes.get(id), "a node that is used is up");
     }
 
+    private void started(NodeId id, Node node) {
+        nodes.put(id, node);
+        observer.started(id, node.raft(), node.regions());
+        if (isPlacing) {
+            place(node);
+        }
+    }
+
     private Node open(Env machine, StorageEngine engine) {
         NodeDirectory directory =
                 NodeDirectory.open(machine.disk(), machine.node(), ClusterMap.ofIds(NODES));
         Founding founding = Founding.await(machine, directory, NODES.size());
-        Env env = new TappedEnv(founding.env(), () -> tap);
+        Env env = new TappedEnv(founding.env(), observer, () -> tap);
         RaftStore raft = new RaftStore(env, RaftStoreConfig.standard(CLUSTER_ID));
         TsoNode tso = new TsoNode(env, raft, founding.firstVoters(), directory);
         RegionStore regions =
@@ -260,6 +305,6 @@ final class LabCluster {
         QuorateSql sql =
                 new QuorateSql(env, transactions, tso.oracle(), tso.meta(), router, 1, PROCESSORS);
         sql.start();
-        return new Node(env, directory, raft, tso, router, sql);
+        return new Node(env, directory, raft, engine, regions, tso, router, sql);
     }
 }

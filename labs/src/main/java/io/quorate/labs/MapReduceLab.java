@@ -4,31 +4,21 @@ import static io.quorate.labs.LabCluster.N1;
 import static io.quorate.labs.LabCluster.N2;
 import static io.quorate.labs.LabCluster.N3;
 
-import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
-import io.quorate.sim.SimWorld;
-import java.util.Map;
-import java.util.TreeMap;
+import io.quorate.labs.timeline.Timeline;
+import java.util.List;
 
 /// The tasks of a distributed query read at one timestamp, so a lost node's output can be computed again elsewhere.
-final class MapReduceLab implements TappedEnv.Tap {
+final class MapReduceLab {
     private static final String QUERY =
             "SELECT kind, sum(amount) FROM sale JOIN item ON item.id = sale.item GROUP BY kind ORDER BY kind";
     private static final String OUTPUTS = "quorate_sql_stage_outputs_total";
 
-    private final LabCluster cluster;
-    private final Timeline timeline;
+    private MapReduceLab() {}
 
-    /// How many tasks each node has finished.
-    private final Map<NodeId, Long> outputs = new TreeMap<>();
-
-    private MapReduceLab(LabCluster cluster, Timeline timeline) {
-        this.cluster = cluster;
-        this.timeline = timeline;
-    }
-
-    static void run(SimWorld world, Timeline timeline) {
-        LabCluster cluster = new LabCluster(world, timeline, LabCluster.Routing.DIRECT);
+    static void run(LabRun run) {
+        Timeline timeline = run.timeline();
+        LabCluster cluster = new LabCluster(run, LabCluster.Routing.DIRECT);
         LabClient client = cluster.connect("client", N1);
         client.setUp(
                 "CREATE TABLE item (id int PRIMARY KEY, kind int)",
@@ -39,6 +29,12 @@ final class MapReduceLab implements TappedEnv.Tap {
                 "ANALYZE",
                 "SET distributed_queries = off");
         cluster.lead("sale", N1, N1, N2, N3);
+        cluster.observer()
+                .showFacts(node -> List.of("finished tasks: " + cluster.metric(node, OUTPUTS)));
+        cluster.observer()
+                .printCalls(call ->
+                        call.service().equals(CallTexts.STAGES)
+                                && call.request().toString().startsWith("Run"));
         timeline.part(
                 "Three nodes hold a third of the sales each. First the gateway n1 computes the answer alone.");
         LabClient.Answer expected = client.finish(client.start(QUERY));
@@ -46,10 +42,16 @@ final class MapReduceLab implements TappedEnv.Tap {
         timeline.part(
                 "Now all nodes scan (map), exchange rows by key (shuffle), and join and add (reduce).");
         client.setUp("SET distributed_queries = on");
-        MapReduceLab lab = new MapReduceLab(cluster, timeline);
-        cluster.tap(lab);
+
+        timeline.explain(
+                """
+                A task is named stage.number. Its output stays on its node, and dies with it. All
+                tasks read at one timestamp, so another attempt elsewhere gives the same rows.
+                """);
+
         Promise<LabClient.Answer> query = client.start(QUERY);
-        cluster.await("n3 has output", () -> lab.outputs.getOrDefault(N3, 0L) > 0);
+        cluster.await("n3 has output", () -> cluster.metric(N3, OUTPUTS) > 0);
+        timeline.event(N3, "has finished a task");
         cluster.kill(N3);
         LabClient.Answer answer = client.finish(query);
 
@@ -63,18 +65,5 @@ final class MapReduceLab implements TappedEnv.Tap {
                 "the query did not start over",
                 cluster.metric(N1, "quorate_sql_stage_failures_total") == 0
                         && cluster.metric(N1, OUTPUTS) + cluster.metric(N2, OUTPUTS) <= tasks);
-    }
-
-    @Override
-    public boolean passes(NodeId from, NodeId to, Object request, Object reply) {
-        if (cluster.isUp(to)) {
-            long finished = cluster.metric(to, OUTPUTS);
-            if (finished > outputs.getOrDefault(to, 0L)) {
-                outputs.put(to, finished);
-                timeline.event(
-                        to, "has finished " + finished + (finished == 1 ? " task" : " tasks"));
-            }
-        }
-        return true;
     }
 }

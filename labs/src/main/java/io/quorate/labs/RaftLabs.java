@@ -4,14 +4,20 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.labs.timeline.Timeline;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
+import io.quorate.raftstore.api.LeaderLease;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReadResult;
+import io.quorate.raftstore.internal.inspect.LogEntry;
+import io.quorate.raftstore.internal.inspect.RaftMessage;
+import io.quorate.raftstore.internal.inspect.ReplicaView;
 import io.quorate.sim.SimWorld;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,38 +27,75 @@ import org.jspecify.annotations.Nullable;
 final class RaftLabs {
     private static final GroupId GROUP = new GroupId(1);
 
+    /// Long enough for the last acknowledgements to arrive.
+    private static final Duration SETTLING = Duration.ofMillis(20);
+
+    /// The rate of a clock that all but stands still.
+    private static final double STOPPED = 1e-6;
+
     private final SimWorld world;
     private final Timeline timeline;
     private final List<Replica> replicas = new ArrayList<>();
+    private final Observer observer;
+    private Tap tap = Tap.NONE;
 
-    private record Replica(NodeId node, Env env, RaftGroup group, Register register) {}
-
-    private RaftLabs(SimWorld world, Timeline timeline) {
-        this.world = world;
-        this.timeline = timeline;
-        timeline.part("Three replicas elect a leader and agree on x = 1.");
-        for (NodeId node : LabCluster.NODES) {
-            world.machine(node)
-                    .start(env -> {
-                        Register register =
-                                new Register(node, event -> timeline.event(node, event));
-                        RaftStore store =
-                                new RaftStore(env, RaftStoreConfig.standard(LabCluster.CLUSTER_ID));
-                        replicas.add(
-                                new Replica(
-                                        node,
-                                        env,
-                                        store.open(GROUP, LabCluster.NODES, register),
-                                        register));
-                    });
+    private record Replica(NodeId node, Env env, RaftGroup group, Register register) {
+        boolean hasLease() {
+            LeaderLease lease = group.lease();
+            return lease != null && lease.holds(env.clock().bootNanos());
         }
+    }
+
+    private RaftLabs(LabRun run) {
+        world = run.world();
+        timeline = run.timeline();
+        observer = new Observer(world, timeline);
+        observer.watch(GROUP, "Raft group");
+        observer.showContents(ByteSlice::toUtf8);
+        observer.showFacts(this::factsOf);
+        observer.printRaft(message -> !message.isRoutine());
+        for (NodeId node : LabCluster.NODES) {
+            world.machine(node).start(machine -> open(new TappedEnv(machine, observer, () -> tap)));
+        }
+        LabCluster.await(
+                world, "the nodes start", () -> replicas.size() == LabCluster.NODES.size());
+        timeline.part("Three replicas elect a leader and agree on x = 1.");
+        timeline.explain(
+                """
+                An entry is written [index/term content], so 2/t1 is index 2 from the leader of term
+                1. Each new leader first appends a no-op.
+                """);
         propose(awaitLeader(null), "x = 1");
         awaitValue("x = 1", null);
+        world.runFor(SETTLING);
+    }
+
+    private void open(Env env) {
+        NodeId node = env.node();
+        Register register = new Register(node, event -> timeline.event(node, event));
+        RaftStore store = new RaftStore(env, RaftStoreConfig.standard(LabCluster.CLUSTER_ID));
+        replicas.add(
+                new Replica(node, env, store.open(GROUP, LabCluster.NODES, register), register));
+        observer.started(node, store, null);
+    }
+
+    private List<String> factsOf(NodeId node) {
+        Replica replica =
+                replicas.stream()
+                        .filter(each -> each.node().equals(node))
+                        .findFirst()
+                        .orElseThrow();
+        String value = replica.register().value();
+        return List.of(
+                "applied: " + (value.isEmpty() ? "nothing" : value),
+                "lease: " + (replica.hasLease() ? "valid" : "none"));
     }
 
     /// An entry is final only once a majority has it. A new leader's log replaces what an old one could not commit.
-    static void logConflict(SimWorld world, Timeline timeline) {
-        RaftLabs lab = new RaftLabs(world, timeline);
+    static void logConflict(LabRun run) {
+        SimWorld world = run.world();
+        Timeline timeline = run.timeline();
+        RaftLabs lab = new RaftLabs(run);
         Replica old = lab.awaitLeader(null);
         timeline.part("The leader is cut off, and goes on appending.");
         lab.isolate(old);
@@ -68,9 +111,20 @@ final class RaftLabs {
                 "two leaders wrote different entries at index " + index,
                 "x = 4".equals(next.register().commands().get(index)));
 
+        world.runFor(SETTLING);
         timeline.part("The partition heals.");
+        timeline.logs("The logs before the repair:");
+        timeline.explain(
+                """
+                The old leader's last entries reached no majority, so no client was told that they
+                are committed. The logs are equally long: only the terms show that they differ.
+                """);
+        if (run.isRuleOff()) {
+            lab.tap = new IgnoredTerms(old, timeline);
+        }
         world.network().heal();
-        lab.awaitValue("x = 4", null);
+        lab.awaitRepair(old, index - 1);
+        timeline.logs("The logs afterwards:");
         timeline.check(
                 "the old leader's entries were never acknowledged",
                 !(lost.peek() instanceof ProposeResult.Applied));
@@ -82,8 +136,10 @@ final class RaftLabs {
     }
 
     /// A leader may be deposed without knowing it. It reads only under a lease, or after a majority has confirmed it.
-    static void staleLeader(SimWorld world, Timeline timeline) {
-        RaftLabs lab = new RaftLabs(world, timeline);
+    static void staleLeader(LabRun run) {
+        SimWorld world = run.world();
+        Timeline timeline = run.timeline();
+        RaftLabs lab = new RaftLabs(run);
         Replica old = lab.awaitLeader(null);
         LabCluster.await(world, "the leader has a lease", old.group()::isReadable);
         timeline.event(
@@ -92,12 +148,24 @@ final class RaftLabs {
 
         timeline.part("The leader freezes, as in a long garbage collection.");
         world.machine(old.node()).pause();
-        timeline.event(old.node(), "is paused");
+        timeline.fault(old.node(), "is paused");
+        if (run.isRuleOff()) {
+            world.machine(old.node()).clock().runAtRate(STOPPED);
+            timeline.fault(old.node(), "measures its lease with a clock that stops too (rule off)");
+        }
+        timeline.explain(
+                """
+                A lease is the followers' promise to elect nobody else for a while. They wait until
+                it has run out by their own clocks, and the leader must stop reading before then.
+                """);
+
         lab.isolate(old);
         Replica next = lab.awaitLeader(old);
         lab.propose(next, "x = 2");
         lab.awaitValue("x = 2", old);
+        world.runFor(SETTLING);
 
+        world.machine(old.node()).clock().runAtRate(1);
         world.machine(old.node()).resume();
         boolean believes = old.group().status().leading();
         timeline.event(
@@ -112,13 +180,18 @@ final class RaftLabs {
         timeline.event(
                 old.node(),
                 hasLease
-                        ? "has a lease"
-                        : "gets a read; its lease has expired, so it asks a majority");
-        ReadResult result = world.call(old.env(), () -> old.group().readIndex().await());
-        boolean refused = result instanceof ReadResult.NotLeader;
+                        ? "gets a read, and finds its lease valid"
+                        : "gets a read; its lease has expired, so it needs a majority's confirmation");
+        boolean refused =
+                !hasLease
+                        && world.call(old.env(), () -> old.group().readIndex().await())
+                                instanceof ReadResult.NotLeader;
         timeline.event(
-                old.node(), refused ? "is not confirmed, and refuses the read" : "serves the read");
-        timeline.check("it did not serve that value", !hasLease && refused);
+                old.node(),
+                refused
+                        ? "is not confirmed, and refuses the read"
+                        : "serves the read: " + old.register().value());
+        timeline.check("it did not serve that value", refused);
 
         ReadResult fresh = world.call(next.env(), () -> next.group().readIndex().await());
         timeline.event(next.node(), "reads " + next.register().value());
@@ -127,8 +200,29 @@ final class RaftLabs {
                 fresh instanceof ReadResult.Ready && next.register().value().equals("x = 2"));
     }
 
+    /// Waits until the replica has committed as much as it holds now, and reports whether it replaced entries from `first` on.
+    private void awaitRepair(Replica replica, long first) {
+        ReplicaView log = new ReplicaView(replica.group());
+        long last = log.lastIndex();
+        long oldTerm = log.termAt(first);
+        LabCluster.await(
+                world,
+                "the old leader follows",
+                () -> log.termAt(first) != oldTerm || log.commitIndex() >= last);
+        if (log.termAt(first) != oldTerm) {
+            timeline.event(
+                    replica.node(),
+                    "had term %d at index %d, the leader term %d: truncates indexes %d to %d, and takes the leader's"
+                            .formatted(oldTerm, first, log.termAt(first), first, last));
+        }
+        LabCluster.await(
+                world, "it applies its log", () -> replica.register().commands().containsKey(last));
+        world.runFor(SETTLING);
+    }
+
     private Promise<ProposeResult> propose(Replica leader, String command) {
         GroupStatus before = leader.group().status();
+        timeline.event(leader.node(), "is asked to write " + command);
         Promise<ProposeResult> result =
                 world.call(
                         leader.env(),
@@ -137,10 +231,10 @@ final class RaftLabs {
                 world,
                 "the entry is appended",
                 () -> leader.group().status().lastIndex() > before.lastIndex());
-        timeline.event(
+        observer.holds(
                 leader.node(),
-                "appends index %d of term %d: %s"
-                        .formatted(leader.group().status().lastIndex(), before.term(), command));
+                GROUP,
+                new LogEntry(before.lastIndex() + 1, before.term(), ByteSlice.utf8(command)));
         return result;
     }
 
@@ -151,7 +245,7 @@ final class RaftLabs {
                         LabCluster.NODES.stream()
                                 .filter(node -> !node.equals(replica.node()))
                                 .toList());
-        timeline.event(replica.node(), "is cut off");
+        timeline.fault(replica.node(), "is cut off");
     }
 
     private Replica awaitLeader(@Nullable Replica except) {
@@ -166,13 +260,30 @@ final class RaftLabs {
         LabCluster.await(
                 world,
                 value + " is applied",
-                () ->
-                        replicas.size() == LabCluster.NODES.size()
-                                && others(except)
-                                        .allMatch(each -> each.register().value().equals(value)));
+                () -> others(except).allMatch(each -> each.register().value().equals(value)));
     }
 
     private Stream<Replica> others(@Nullable Replica except) {
         return replicas.stream().filter(each -> each != except);
+    }
+
+    /// Turns the comparison of terms off: to the follower, each entry seems to have the term of its own entry at that index.
+    private record IgnoredTerms(Replica follower, Timeline timeline) implements Tap {
+        @Override
+        public RaftMessage incoming(NodeId to, RaftMessage message) {
+            return to.equals(follower.node()) ? message.withEntries(this::withOwnTerm) : message;
+        }
+
+        private LogEntry withOwnTerm(LogEntry entry) {
+            long own = new ReplicaView(follower.group()).termAt(entry.index());
+            if (own == 0 || own == entry.term()) {
+                return entry;
+            }
+            timeline.fault(
+                    follower.node(),
+                    "has term %d at index %d, the leader term %d, but calls that a match (rule off)"
+                            .formatted(own, entry.index(), entry.term()));
+            return new LogEntry(entry.index(), own, entry.data());
+        }
     }
 }

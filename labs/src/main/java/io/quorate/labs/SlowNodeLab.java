@@ -3,10 +3,13 @@ package io.quorate.labs;
 import static io.quorate.labs.LabCluster.NODES;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.labs.timeline.Timeline;
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.SimWorld;
 import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /// A slow leader answers often enough to prevent an election, so its leaders have to be moved. When all nodes are slow,
@@ -27,16 +30,16 @@ final class SlowNodeLab {
     private final NodeId gateway;
     private final LabClient client;
 
-    static void run(SimWorld world, Timeline timeline) {
-        SlowNodeLab lab = new SlowNodeLab(world, timeline);
+    static void run(LabRun run) {
+        SlowNodeLab lab = new SlowNodeLab(run);
         lab.slowLeader();
         lab.slowDisksEverywhere();
     }
 
-    private SlowNodeLab(SimWorld world, Timeline timeline) {
-        this.world = world;
-        this.timeline = timeline;
-        cluster = new LabCluster(world, timeline, LabCluster.Routing.DIRECT);
+    private SlowNodeLab(LabRun run) {
+        world = run.world();
+        timeline = run.timeline();
+        cluster = new LabCluster(run, LabCluster.Routing.DIRECT);
         cluster.startPlacement();
         cluster.connect("admin", LabCluster.N1)
                 .setUp(
@@ -48,6 +51,9 @@ final class SlowNodeLab {
         slow = cluster.leaders().iterator().next();
         gateway = NODES.get(slow.value() % NODES.size());
         client = cluster.connect("client", gateway);
+        cluster.watch("counter");
+
+        cluster.observer().showFacts(node -> List.of(vitals(node)));
     }
 
     private void slowLeader() {
@@ -55,10 +61,16 @@ final class SlowNodeLab {
         timed(UPDATE, "UPDATE 1");
         world.machine(slow).throttle(PAUSE, RUN);
         long deadline = world.nowNanos() + LEADERS_LEAVE_WITHIN.toNanos();
-        timeline.event(slow, "is short of CPU: it stops for 400 ms and runs for 20 ms, in turns");
+        timeline.fault(slow, "is short of CPU: it stops for 400 ms and runs for 20 ms, in turns");
         timeline.check(
                 "a slow leader slows the clients of other nodes",
                 timed(UPDATE, "UPDATE 1") > FAST_MILLIS_MAX);
+
+        timeline.explain(
+                """
+                The slow node still answers in time, so nobody calls an election. Instead the nodes
+                measure themselves, and exchange the figures with their heartbeats.
+                """);
         boolean isReported = false;
         while (cluster.leaders().contains(slow) && world.nowNanos() < deadline) {
             world.runFor(POLL);
@@ -83,6 +95,7 @@ final class SlowNodeLab {
         Set<NodeId> leaders = cluster.leaders();
         NODES.forEach(node -> world.machine(node).diskSpeed(DiskSpeed.syncing(SYNC)));
         world.runFor(LEADERS_LEAVE_WITHIN);
+        reportVitals();
         timed(UPDATE, "UPDATE 1");
         timed("SELECT n FROM counter WHERE id = 1", "5");
         timeline.check(
@@ -94,6 +107,7 @@ final class SlowNodeLab {
         ClusterHealth.Member member = cluster.healthSeenBy(gateway).member(slow);
         ClusterHealth.Fault handicap = member == null ? null : member.handicap();
         if (handicap != null) {
+            reportVitals();
             timeline.event(
                     gateway,
                     "finds %s worse off than a majority: %s".formatted(slow, handicap.label()));
@@ -101,12 +115,29 @@ final class SlowNodeLab {
         return handicap != null;
     }
 
+    private void reportVitals() {
+        NODES.forEach(node -> timeline.event(node, vitals(node)));
+    }
+
+    /// The node's figures, as the gateway has last heard them.
+    private String vitals(NodeId node) {
+        ClusterHealth.Member member = cluster.healthSeenBy(gateway).member(node);
+        ClusterHealth.Vitals vitals = member == null ? null : member.vitals();
+        return vitals == null
+                ? "has not reported lately"
+                : String.format(
+                        Locale.ROOT,
+                        "pauses %d ms per second, and syncs in %.1f ms",
+                        vitals.pauseMillis(),
+                        vitals.syncMicros() / 1e3);
+    }
+
     /// Runs and prints a statement, and returns its time in milliseconds.
     private long timed(String sql, String expected) {
         long startNanos = world.nowNanos();
-        LabClient.Answer answer = client.finish(client.inBackground(() -> client.execute(sql)));
+        LabClient.Answer answer = client.timed(sql);
         long millis = Duration.ofNanos(world.nowNanos() - startNanos).toMillis();
-        timeline.event("client", sql + " -> " + answer.text() + " in " + millis + " ms");
+
         timeline.check("no statement fails, and no update is lost", answer.is(expected));
         return millis;
     }

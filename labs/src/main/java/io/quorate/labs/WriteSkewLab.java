@@ -1,6 +1,11 @@
 package io.quorate.labs;
 
-import io.quorate.sim.SimWorld;
+import static io.quorate.labs.LabCluster.N3;
+
+import io.quorate.common.env.NodeId;
+import io.quorate.labs.timeline.Timeline;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.region.internal.RegionCall;
 
 /// Two transactions each check a rule and then write different rows. Snapshots allow that; read validation does not.
 final class WriteSkewLab {
@@ -8,19 +13,31 @@ final class WriteSkewLab {
 
     private WriteSkewLab() {}
 
-    static void run(SimWorld world, Timeline timeline) {
-        LabCluster cluster = new LabCluster(world, timeline, LabCluster.Routing.DIRECT);
+    static void run(LabRun run) {
+        Timeline timeline = run.timeline();
+        LabCluster cluster = new LabCluster(run, LabCluster.Routing.DIRECT);
         LabClient first = cluster.connect("T1", LabCluster.N1);
         LabClient second = cluster.connect("T2", LabCluster.N2);
         first.setUp(
                 "CREATE TABLE doctor (id int PRIMARY KEY, on_call bool)",
-                "INSERT INTO doctor VALUES (1, true), (2, true)",
-                "ALTER TABLE doctor SPLIT AT (2)");
+                "INSERT INTO doctor VALUES (1, true), (2, true)");
+        cluster.lead("doctor", N3);
+        first.setUp(ON_CALL);
+        second.setUp(ON_CALL);
+        if (run.isRuleOff()) {
+            cluster.tap(new NoValidation(timeline));
+        }
         timeline.check(
-                "REPEATABLE READ breaks the rule",
+                "REPEATABLE READ leaves nobody on call",
                 bothLeave(first, second, "REPEATABLE READ", timeline).equals("COMMIT, COMMIT, 0"));
+        timeline.explain(
+                """
+                The transactions wrote different rows, so their writes did not conflict. But each
+                changed a row that the other had read. Only a check of the reads can find that.
+                """);
+
         timeline.check(
-                "SERIALIZABLE keeps it",
+                "SERIALIZABLE keeps one doctor on call",
                 bothLeave(first, second, "SERIALIZABLE", timeline)
                         .equals("COMMIT, ERROR 40001, 1"));
     }
@@ -28,9 +45,10 @@ final class WriteSkewLab {
     /// Returns the outcomes of both commits, and how many doctors remain.
     private static String bothLeave(
             LabClient first, LabClient second, String level, Timeline timeline) {
+        timeline.skipMessages();
         first.setUp("UPDATE doctor SET on_call = true", "BEGIN ISOLATION LEVEL " + level);
         second.setUp("BEGIN ISOLATION LEVEL " + level);
-        timeline.part(level + ". The rule: one doctor must stay on call.");
+        timeline.part(level + ". Two doctors are on call, and each may leave if the other stays.");
         first.run(ON_CALL);
         second.run(ON_CALL);
         first.run("UPDATE doctor SET on_call = false WHERE id = 1");
@@ -40,5 +58,24 @@ final class WriteSkewLab {
                 first.run("COMMIT").text(),
                 second.run("COMMIT").text(),
                 first.run(ON_CALL).text());
+    }
+
+    /// Turns the rule off: a validation looks for changes in an empty period.
+    private record NoValidation(Timeline timeline) implements Tap {
+        @Override
+        public RegionCall rewrite(NodeId from, RegionCall call) {
+            if (!(call.request() instanceof RegionRequest.Validate reads)) {
+                return call;
+            }
+            timeline.fault(from, "asks for no check of changes since its snapshot (rule off)");
+            return RegionCall.of(
+                    new RegionRequest.Validate(
+                            reads.header(),
+                            reads.spans(),
+                            reads.start(),
+                            reads.commit(),
+                            reads.commit(),
+                            reads.resolved()));
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -14,12 +15,43 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Scaled
 @DefaultTier
 class LabTest {
+    /// For each lab, a pattern of the messages or figures that it is about.
+    private static final Map<String, String> SUBJECTS =
+            Map.ofEntries(
+                    Map.entry(
+                            "lost-reply",
+                            "n2>n1 +committed (@\\d+); LOST.*OnePhaseCommit row 1 for txn A.*committed \\1\n"),
+                    Map.entry(
+                            "log-conflict",
+                            "logs before.*4/t1 x = 3.*AppendEntries[^\n]*3/t\\d no-op.*truncates indexes 3 to 4.*logs afterwards"),
+                    Map.entry("stale-leader", "RequestVote.*wakes up.*refuses the read"),
+                    Map.entry(
+                            "partition",
+                            "n1>n3 +AppendEntries[^\n]*LOST.*n3>n1 +PreVote[^\n]*LOST"),
+                    Map.entry(
+                            "two-phase-crash",
+                            "roll back.*roll forward.*administrator.*three-phase commit"),
+                    Map.entry("contention", "conflict: txn A has changed row 1.*lock granted"),
+                    Map.entry(
+                            "write-skew", "Validate the reads.*conflict: txn . has changed row 1"),
+                    Map.entry("map-reduce", "is killed.*Run task \\S+ \\(attempt 2\\)"),
+                    Map.entry("slow-node", "pauses \\d{3,} ms per second.*syncs in 70\\d"),
+                    Map.entry(
+                            "read-consistency",
+                            "ReadIndex.*saw write 1, read 0, write 2, read 0: NOT linearizable"),
+                    Map.entry(
+                            "corrupt-replica",
+                            "CRC is wrong.*SHA-256.*n1>n2 +AppendEntries[^\n]*chuck"));
 
     @ParameterizedTest
     @MethodSource("io.quorate.labs.LabScript#all")
     void passesItsChecksWithAShortTimeline(LabScript lab) {
         for (long seed : Seeds.from(1, 1, 30)) {
-            assertThat(run(lab, seed).lines().count()).isBetween(8L, 50L);
+            String text = run(lab, seed);
+            assertThat(text)
+                    .containsPattern("(?s)" + SUBJECTS.get(lab.id()))
+                    .doesNotContain("rule off");
+            assertThat(text.lines()).hasSizeBetween(8, 150);
         }
     }
 

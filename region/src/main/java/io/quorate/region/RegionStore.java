@@ -21,6 +21,7 @@ import io.quorate.region.admission.WriteCost;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
@@ -554,6 +555,12 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             }
         }
         return found;
+    }
+
+    /// The first locks that this store's replica of a region has now, for display. A follower's may be outdated.
+    public List<LockInfo> localLocks(RegionId region) {
+        RegionReplica replica = closed ? null : replicas.get(region);
+        return replica == null ? List.of() : replica.localLocks();
     }
 
     private @Nullable RegionLocation locationOf(RegionId id) {

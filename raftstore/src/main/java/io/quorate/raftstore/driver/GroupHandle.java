@@ -19,6 +19,7 @@ import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.raftstore.liveness.Lease;
 import io.quorate.raftstore.log.RecentSyncs;
 import io.quorate.raftstore.placement.LocalGroup;
+import io.quorate.raftstore.raft.Raft;
 import io.quorate.raftstore.wire.SnapshotOrder;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -66,6 +67,11 @@ public final class GroupHandle implements LocalGroup {
     @Override
     public long diskWaitNanos(long index, long sinceNanos) {
         return syncs.waitNanos(index, sinceNanos);
+    }
+
+    /// The loop owns it, so only a simulation may read it from another thread.
+    public Raft core() {
+        return replica.core();
     }
 
     @Override

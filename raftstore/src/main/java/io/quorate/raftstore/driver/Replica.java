@@ -186,6 +186,10 @@ public final class Replica implements Comparable<Replica> {
         return loop;
     }
 
+    Raft core() {
+        return raft;
+    }
+
     Applier applier() {
         return applier;
     }

@@ -317,6 +317,11 @@ public final class Raft {
         return replica.log.lastIndex();
     }
 
+    /// The term of an entry, durable or not; zero if the log does not know it.
+    public long termAt(long index) {
+        return replica.log.termOrZero(index);
+    }
+
     /// Not zero once a leader showed that this replica acknowledged entries, up to there, which its log
     /// does not have: the disk lost what it had synced. Nothing that it says counts any more, so the
     /// driver must let it do nothing more.

@@ -664,6 +664,13 @@ final class ReadPipeline {
                 blocking == null ? null : new KeyError.Locked(blocking), found.values());
     }
 
+    /// The first page of the locks that this replica has now, whether or not it leads.
+    List<LockInfo> localLocks() {
+        try (EngineSnapshot snapshot = context.engine().snapshot()) {
+            return allLocks(snapshot, machine.descriptor().range(), _ -> true, Integer.MAX_VALUE);
+        }
+    }
+
     /// Those that only the leader has are among them.
     private List<LockInfo> allLocks(
             EngineSnapshot snapshot, KeyRange range, Predicate<LockRecord> wanted, int limit) {

@@ -19,6 +19,7 @@ import io.quorate.raftstore.api.StateMachine;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
@@ -142,6 +143,12 @@ public final class RegionReplica {
     public @Nullable NodeId leader() {
         Opened open = opened;
         return open == null ? null : open.group.status().leader();
+    }
+
+    /// See [ReadPipeline#localLocks].
+    public List<LockInfo> localLocks() {
+        Opened open = opened;
+        return open == null ? List.of() : open.reads.localLocks();
     }
 
     public RegionSize size() {

@@ -28,7 +28,12 @@ sealed interface StageReply {
 
     /// Blocks of rows.
     @Tag(5)
-    record Rows(List<ByteSlice> blocks, boolean isLast) implements StageReply {}
+    record Rows(List<ByteSlice> blocks, boolean isLast) implements StageReply {
+        @Override
+        public String toString() {
+            return "Rows[blocks=" + blocks.size() + ", isLast=" + isLast + "]";
+        }
+    }
 
     /// The node knows nothing of that output.
     @Tag(6)

@@ -18,6 +18,13 @@ sealed interface StageRequest {
         public long query() {
             return task.query();
         }
+
+        @Override
+        public String toString() {
+            return "Run "
+                    + task
+                    + (assignment.ranges().isEmpty() ? " on earlier outputs" : " on table rows");
+        }
     }
 
     /// @param stage as [StageCodec] writes it
@@ -44,6 +51,11 @@ sealed interface StageRequest {
         @Override
         public long query() {
             return task.query();
+        }
+
+        @Override
+        public String toString() {
+            return "Fetch part " + part + " of " + task;
         }
     }
 
