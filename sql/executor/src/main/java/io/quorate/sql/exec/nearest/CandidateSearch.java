@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.plan.SearchEffort;
 import io.quorate.sql.row.VectorEntries;
 import io.quorate.sql.row.VectorKeys;
 import io.quorate.txn.internal.StatementAccess;

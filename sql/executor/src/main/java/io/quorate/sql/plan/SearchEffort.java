@@ -1,4 +1,4 @@
-package io.quorate.sql.exec.nearest;
+package io.quorate.sql.plan;
 
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -53,7 +53,7 @@ public record SearchEffort(int breadth, double fractionMin) {
     }
 
     /// Whether all lists are to be probed, which in pgvector gives the exact result.
-    boolean isExact() {
+    public boolean isExact() {
         return fractionMin >= 1;
     }
 
@@ -61,7 +61,7 @@ public record SearchEffort(int breadth, double fractionMin) {
         return 2 * depth + breadth / 4.0;
     }
 
-    double probes(double depth, int partitions) {
+    public double probes(double depth, int partitions) {
         double growth = depth / DEPTH_MIN * Math.max(1, partitions / USUAL_PARTITIONS);
         return Math.max(fractionMin * partitions, PROBES_PER_BREADTH * breadth * Math.sqrt(growth));
     }
