@@ -29,6 +29,14 @@ public final class FloatText {
         if (shorter.doubleValue() == value) {
             digits = shorter;
         }
+        if (Math.abs(value) >= 0x1p53) {
+            digits =
+                    withoutTie(
+                            digits,
+                            value,
+                            Math.ulp(Math.nextDown(Math.abs(value))),
+                            Math.ulp(value));
+        }
         return notation(digits, DOUBLE_DIGITS);
     }
 
@@ -48,7 +56,33 @@ public final class FloatText {
         if (shorter.floatValue() == value) {
             digits = shorter;
         }
+        if (Math.abs(value) >= 0x1p24f) {
+            digits =
+                    withoutTie(
+                            digits,
+                            value,
+                            Math.ulp(Math.nextDown(Math.abs(value))),
+                            Math.ulp(value));
+        }
         return notation(digits, FLOAT_DIGITS);
+    }
+
+    /// Adds digits until they are nearer to the value than to any other float. Unlike PostgreSQL, Java also prints a number that
+    /// lies halfway between two. That can be the shortest only where it is an integer.
+    ///
+    /// @param innerGap the distance to the next float towards zero
+    private static BigDecimal withoutTie(
+            BigDecimal shortest, double value, double innerGap, double outerGap) {
+        BigDecimal exact = new BigDecimal(value);
+        BigDecimal low = exact.abs().subtract(new BigDecimal(innerGap / 2));
+        BigDecimal high = exact.abs().add(new BigDecimal(outerGap / 2));
+        BigDecimal digits = shortest;
+        for (int count = shortest.precision() + 1;
+                digits.abs().compareTo(low) <= 0 || digits.abs().compareTo(high) >= 0;
+                count++) {
+            digits = exact.round(new MathContext(count, RoundingMode.HALF_EVEN));
+        }
+        return digits.stripTrailingZeros();
     }
 
     /// Whether Java prints the value without an exponent, as PostgreSQL does for both types.
