@@ -162,7 +162,7 @@ final class Splitter {
             // With one replica the load has nowhere to go.
             long limit =
                     region.replicas().size() > 1 ? management.split().requestsPerSecondMax() : 0;
-            ByteSlice key = replica.load().endRound(nanos, limit, keyGroups);
+            ByteSlice key = replica.load().endRound(nanos, limit, keyGroups, env.metrics().keys());
             if (replica.load()
                     .countIdleness(replica.isLeading(), management.split().idlePerSecondMax())) {
                 each.remove();

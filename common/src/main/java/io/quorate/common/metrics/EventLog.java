@@ -8,6 +8,9 @@ import java.util.List;
 public final class EventLog {
     public static final int EVENTS_MAX = 500;
 
+    /// The kind of a schema change. While they fill over half of a full log, they are dropped first, so a migration cannot erase the other events.
+    public static final String DDL = "ddl";
+
     /// Oldest first.
     private final Deque<Event> events = new ArrayDeque<>();
 
@@ -41,7 +44,8 @@ public final class EventLog {
 
     private void trim() {
         while (events.size() > EVENTS_MAX) {
-            events.removeFirst();
+            List<Event> ddl = events.stream().filter(event -> event.kind().equals(DDL)).toList();
+            events.remove(ddl.size() > EVENTS_MAX / 2 ? ddl.getFirst() : events.getFirst());
         }
     }
 }

@@ -33,6 +33,7 @@ public final class Metrics {
     private final Map<String, Map<String, LongAdder>> labelled = new ConcurrentHashMap<>();
     private final EventLog events = new EventLog();
     private volatile Slowness slowness = Slowness.NONE;
+    private volatile KeyObserver keys = new KeyObserver() {};
 
     public Slowness slowness() {
         return slowness;
@@ -40,6 +41,15 @@ public final class Metrics {
 
     public void setSlowness(Slowness measured) {
         slowness = measured;
+    }
+
+    /// Where regions report the use of keys. For Quorate's own modules.
+    public KeyObserver keys() {
+        return keys;
+    }
+
+    public void observeKeys(KeyObserver observer) {
+        keys = observer;
     }
 
     /// The node's recent events. They are recorded through [io.quorate.common.event.Events].
@@ -90,6 +100,12 @@ public final class Metrics {
                     register(() -> latency.snapshot(name));
                     return latency;
                 });
+    }
+
+    /// One counter or gauge; 0 if there is none of that name yet.
+    public long value(String name) {
+        LongAdder counter = counters.get(name);
+        return counter == null ? gauges.getOrDefault(name, () -> 0).getAsLong() : counter.sum();
     }
 
     /// The counters and gauges by name.

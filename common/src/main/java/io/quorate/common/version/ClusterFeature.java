@@ -34,6 +34,7 @@ public enum ClusterFeature {
     LOCK_WAIT_OPTIONS(5, "a lock request that skips rows or renews its wait"),
     ROUTINE_RUNS(5, "a forwarded routine without a time limit"),
     NEWER_QUERY_SYNTAX(5, "a definition with SQL/JSON, TABLESAMPLE, BY SOURCE, OLD or NEW"),
+    HISTORY(5, "stored history"),
     ;
 
     private final int since;

@@ -8,6 +8,16 @@ import org.junit.jupiter.api.Test;
 
 class EventLogTest {
     @Test
+    void schemaChangesDoNotEraseOtherEvents() {
+        EventLog log = new EventLog();
+        log.add(event(0));
+        for (int i = 1; i <= 2 * EventLog.EVENTS_MAX; i++) {
+            log.add(new Event(i, 1, false, EventLog.DDL, "created table public.t"));
+        }
+        assertThat(log.recent()).hasSize(EventLog.EVENTS_MAX).startsWith(event(0));
+    }
+
+    @Test
     void theNewestEventsOutlastARestart() {
         EventLog before = new EventLog();
         for (int i = 0; i < EventLog.EVENTS_MAX + 10; i++) {

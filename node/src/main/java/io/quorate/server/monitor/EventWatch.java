@@ -73,6 +73,15 @@ final class EventWatch {
             }
             if (before != null && node.isMember() && before.liveness() != now.liveness()) {
                 noteLiveness(node.id(), now.liveness(), records);
+                if (records && before.liveness() == Liveness.LIVE && before.leaders() > 0) {
+                    Events.warning(
+                            env,
+                            "failover",
+                            name(node.id())
+                                    + " stopped answering while it led "
+                                    + before.leaders()
+                                    + " of the Raft groups");
+                }
             }
         }
         int versionNow = cluster.map().version();

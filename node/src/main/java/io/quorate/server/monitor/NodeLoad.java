@@ -39,17 +39,9 @@ record NodeLoad(long connections, List<Second> seconds) {
         }
 
         Second plus(Second other) {
-            return combined(other, 1);
-        }
-
-        Second minus(Second other) {
-            return combined(other, -1);
-        }
-
-        private Second combined(Second other, int sign) {
             long[] sums = new long[Latency.BUCKETS];
-            Arrays.setAll(sums, i -> statements[i] + sign * other.statements[i]);
-            return new Second(sums, errors + sign * other.errors);
+            Arrays.setAll(sums, i -> statements[i] + other.statements[i]);
+            return new Second(sums, errors + other.errors);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.server.monitor;
 
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks.Task;
@@ -13,6 +14,7 @@ import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.server.monitor.NodeLoad.Second;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.internal.LoginThrottle;
+import io.quorate.sql.internal.NodeHistory;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.TransactionManager;
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A running node as its HTTP port sees it. Only [#sql] needs a majority of the cluster to answer.
 public final class NodeMonitor implements AutoCloseable {
+    private static final long CALL_NANOS = 1_000_000_000L;
+
     private final Env env;
     private final QuorateSql sql;
     private final ClusterNodes nodes;
@@ -38,7 +42,7 @@ public final class NodeMonitor implements AutoCloseable {
     private final BooleanSupplier leadsOracle;
     private final EventWatch events;
     private final CommitProbe probe;
-    private final LoadHistory history;
+    private final NodeHistory history;
     private final LoginThrottle logins;
     private volatile @Nullable CertificateWatch certificate;
 
@@ -50,6 +54,7 @@ public final class NodeMonitor implements AutoCloseable {
     public NodeMonitor(
             Env env,
             QuorateSql sql,
+            NodeHistory history,
             TransactionManager transactions,
             ClusterNodes nodes,
             @Nullable ClusterClock clock,
@@ -69,7 +74,8 @@ public final class NodeMonitor implements AutoCloseable {
         env.metrics().gauge("quorate_server_disk_free_bytes", env.disk()::freeBytes);
         env.metrics().gauge("quorate_server_disk_size_bytes", env.disk()::totalBytes);
         probe = new CommitProbe(env, transactions);
-        history = new LoadHistory(env);
+        this.history = history;
+        env.network().serve(NodeLoad.SERVICE, (_, count) -> ownLoad(count));
         logins = new LoginThrottle(env);
     }
 
@@ -158,12 +164,13 @@ public final class NodeMonitor implements AutoCloseable {
                         .toList();
         long newestSecond = history.newestSecond();
         Map<NodeId, NodeLoad> loads =
-                history.of(
-                        members.stream()
-                                .filter(health -> health.state().isAnswering())
-                                .map(health -> health.status().node().id())
-                                .toList(),
-                        Math.clamp(seconds, 1, LoadHistory.SECONDS_MAX));
+                new Broadcast<>(env, NodeLoad.SERVICE, CALL_NANOS)
+                        .ask(
+                                members.stream()
+                                        .filter(health -> health.state().isAnswering())
+                                        .map(health -> health.status().node().id())
+                                        .toList(),
+                                Math.clamp(seconds, 1, NodeHistory.SECONDS_MAX));
         Map<NodeId, ClusterClock.Offsets> clocks = clock == null ? Map.of() : clock.offsets();
         Diagnosis diagnosis = new Diagnosis(nodes.clusterHealth());
         List<Overview.Node> described = new ArrayList<>();
@@ -184,12 +191,17 @@ public final class NodeMonitor implements AutoCloseable {
     @Override
     public void close() {
         probe.close();
-        history.close();
         events.close();
     }
 
     MetricSnapshots metrics() {
         return env.metrics().scrape();
+    }
+
+    private NodeLoad ownLoad(int seconds) {
+        return new NodeLoad(
+                env.metrics().value("quorate_pgwire_connections_open"),
+                history.latestSeconds(seconds, Second::new));
     }
 
     private static Overview.Node describe(

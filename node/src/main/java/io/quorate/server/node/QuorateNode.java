@@ -43,6 +43,7 @@ import io.quorate.server.subscription.JdbcConnector;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.internal.DrainWire;
+import io.quorate.sql.internal.NodeHistory;
 import io.quorate.sql.internal.SystemKeys;
 import io.quorate.sql.internal.job.LayoutConversionJob;
 import io.quorate.tso.NodeRegistry;
@@ -272,9 +273,12 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private NodeMonitor startMonitor() {
+        NodeHistory history =
+                components.add(sql.startHistory(raft.diskReserve()::isLow), NodeHistory::close);
         return new NodeMonitor(
                 env,
                 sql,
+                history,
                 transactions,
                 registry,
                 ClusterClock.of(tso.meta()),

@@ -158,6 +158,7 @@ public final class PlacementLoop {
         changes = env.metrics().counter("quorate_raftstore_placement_changes_total");
         transfers = env.metrics().counter("quorate_raftstore_placement_transfers_total");
         env.metrics().gauge("quorate_raftstore_voting_replicas_count", this::countVoting);
+        env.metrics().gauge("quorate_raftstore_cpu_percent", this::cpuPercent);
         env.network().serve(PlacementWire.REPORT, (_, _) -> report());
         env.network()
                 .serve(
@@ -191,6 +192,11 @@ public final class PlacementLoop {
                                 node.stats().load(),
                                 node.stats().votesInOracle()))
                 .toList();
+    }
+
+    private int cpuPercent() {
+        Usage last = usage;
+        return last == null ? 0 : last.cpu();
     }
 
     /// As [io.quorate.raftstore.RaftStore#health].

@@ -512,6 +512,10 @@ final class WritePipeline {
             }
             WriteCommand.Outcome outcome = command.evaluate(reader);
             guard.read(outcome.read());
+            if (outcome.reply().error() instanceof KeyError.WriteConflict conflict) {
+                context.metrics().writeConflicts().increment();
+                context.env().metrics().keys().conflicted(conflict.key());
+            }
             if (publication != null
                     && outcome.reply() instanceof RegionReply.Prewritten prewritten
                     && prewritten.error() == null) {

@@ -2,6 +2,7 @@ package io.quorate.region.split;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Clock;
+import io.quorate.common.metrics.KeyObserver;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
@@ -41,7 +42,7 @@ public final class RegionLoad {
     private final Clock clock;
     private final AtomicInteger ledRounds = new AtomicInteger();
     private final LongAdder requests = new LongAdder();
-    private volatile @Nullable BlockingQueue<Span> sampling;
+    private final BlockingQueue<Span> sampling = new LinkedBlockingQueue<>(SAMPLES_PER_ROUND);
     private volatile long perSecond;
 
     /// Whether it was split or busy in the last round.
@@ -55,6 +56,8 @@ public final class RegionLoad {
     // Owned by the thread that calls endRound.
     private int hotRounds;
     private long counted;
+    private boolean isLoaded;
+    private boolean reportsLast;
 
     /// The first and last key of a request.
     private record Span(ByteSlice first, ByteSlice last, boolean commits) {
@@ -74,11 +77,10 @@ public final class RegionLoad {
 
     public void count(RegionRequest request) {
         requests.increment();
-        BlockingQueue<Span> samples = sampling;
-        if (samples != null && samples.remainingCapacity() > 0) {
+        if (sampling.remainingCapacity() > 0) {
             Span span = spanOf(request);
             if (span != null) {
-                samples.offer(span);
+                sampling.offer(span);
             }
         }
     }
@@ -119,23 +121,27 @@ public final class RegionLoad {
     ///
     /// @param nanos since the last call
     /// @param perSecondMax 0 for no limit
-    public @Nullable ByteSlice endRound(long nanos, long perSecondMax, KeyGroups groups) {
+    /// @param observer takes the round's samples
+    public @Nullable ByteSlice endRound(
+            long nanos, long perSecondMax, KeyGroups groups, KeyObserver observer) {
         long total = requests.sum();
         perSecond = (long) ((total - counted) * 1e9 / Math.max(1, nanos));
+        List<Span> samples = new ArrayList<>();
+        sampling.drainTo(samples);
+        report(samples, total - counted, observer);
         counted = total;
         hotRounds = perSecondMax > 0 && perSecond > perSecondMax ? hotRounds + 1 : 0;
-        if (perSecondMax == 0 || perSecond == 0) {
-            sampling = null;
+        boolean wasLoaded = isLoaded;
+        isLoaded = perSecondMax > 0 && perSecond > 0;
+        if (!isLoaded) {
             rounds = List.of();
             return null;
         }
-        BlockingQueue<Span> samples = sampling;
-        sampling = new LinkedBlockingQueue<>(SAMPLES_PER_ROUND);
-        if (samples != null) {
+        if (wasLoaded) {
             List<List<Span>> last = rounds;
             List<List<Span>> kept =
                     new ArrayList<>(last.subList(last.size() < HOT_ROUNDS ? 0 : 1, last.size()));
-            kept.add(List.copyOf(samples));
+            kept.add(samples);
             rounds = kept;
         }
         if (hotRounds <= HOT_ROUNDS) {
@@ -144,6 +150,21 @@ public final class RegionLoad {
         hotRounds = 1;
         ByteSlice boundary = bestKey(groups);
         return boundary == null ? bestKey(KeyGroups.NONE) : boundary;
+    }
+
+    /// Shares a round's requests among its samples. Those with several keys take turns to count at their first and their last.
+    private void report(List<Span> samples, long requestCount, KeyObserver observer) {
+        long left =
+                samples.size() < SAMPLES_PER_ROUND
+                        ? samples.size()
+                        : Math.max(requestCount, samples.size());
+        for (int i = 0; i < samples.size(); i++) {
+            Span span = samples.get(i);
+            long share = left / (samples.size() - i);
+            left -= share;
+            reportsLast ^= !span.first().equals(span.last());
+            observer.sampled(reportsLast ? span.last() : span.first(), share);
+        }
     }
 
     /// Among the starts of groups.

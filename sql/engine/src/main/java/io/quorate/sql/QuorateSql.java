@@ -49,7 +49,9 @@ import io.quorate.sql.exec.RowClosures;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.feed.slot.SlotKeeper;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.history.HistoryRecorder;
 import io.quorate.sql.internal.LoginLog;
+import io.quorate.sql.internal.NodeHistory;
 import io.quorate.sql.internal.ProcessIds;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.internal.replication.Publisher;
@@ -85,6 +87,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -455,6 +458,14 @@ public final class QuorateSql
                                 new UpgradeSessions()));
         jobs().schedule(new JobResumer(schemas, this::resumeIndexJobs));
         jobs().schedule(new VectorIndexJobs(schemas, services.locks()::isHost));
+    }
+
+    /// Records this node's history until the result is closed. For Quorate's own modules: its type is internal, so any release may change it.
+    ///
+    /// @param isDiskLow whether only the disk's reserve is left
+    public NodeHistory startHistory(BooleanSupplier isDiskLow) {
+        return new HistoryRecorder(
+                env, this::currentCatalog, services.usage(), services.monitor(), isDiskLow);
     }
 
     /// Runs subscriptions from now on. For Quorate's own modules: its type is internal, so any release may change it.

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -251,9 +252,11 @@ public final class StatementMonitor {
         errors.increment();
     }
 
-    /// Of this node alone.
-    public List<StatementTotals> ownTotals() {
-        return table.totals();
+    /// Reports each statement that has run on this node since the last call. For one thread at a time.
+    ///
+    /// @param changes takes the totals then, or null if they began later, and the totals now
+    public void takeChanges(BiConsumer<@Nullable StatementTotals, StatementTotals> changes) {
+        table.takeChanges(changes);
     }
 
     /// Summed over the nodes that answer.

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,18 @@ final class StatementTable {
         return entries.values().stream().map(Entry::totals).toList();
     }
 
+    /// See [StatementMonitor#takeChanges].
+    void takeChanges(BiConsumer<@Nullable StatementTotals, StatementTotals> changes) {
+        for (Entry entry : entries.values()) {
+            StatementTotals before = entry.taken;
+            StatementTotals now = entry.totals();
+            if (!now.equals(before)) {
+                entry.taken = now;
+                changes.accept(before, now);
+            }
+        }
+    }
+
     /// @param pattern a field that is 0 matches everything
     synchronized void reset(StatementKey pattern) {
         entries.keySet()
@@ -104,6 +117,7 @@ final class StatementTable {
         final StatementKey key;
         final String query;
         volatile String plan = "";
+        volatile @Nullable StatementTotals taken;
         private final AtomicLong planDueNanos;
 
         /// One until two threads collide, and then one for each stripe of threads.

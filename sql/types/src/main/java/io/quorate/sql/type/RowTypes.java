@@ -151,7 +151,13 @@ public final class RowTypes {
                                     new Field("pg_control_version", SqlType.INT4),
                                     new Field("catalog_version_no", SqlType.INT4),
                                     new Field("system_identifier", SqlType.INT8),
-                                    new Field("pg_control_last_modified", SqlType.TIMESTAMPTZ))));
+                                    new Field("pg_control_last_modified", SqlType.TIMESTAMPTZ))),
+                    new Anonymous("metric_history", HistoryColumns.METRICS),
+                    new Anonymous("statement_history", HistoryColumns.STATEMENTS),
+                    new Anonymous("slow_statement_history", HistoryColumns.SLOW_STATEMENTS),
+                    new Anonymous("table_history", HistoryColumns.TABLES),
+                    new Anonymous("contention_history", HistoryColumns.CONTENTION),
+                    new Anonymous("key_range_history", HistoryColumns.KEY_RANGES));
 
     private static final Map<Integer, List<Field>> FIELDS =
             Map.of(

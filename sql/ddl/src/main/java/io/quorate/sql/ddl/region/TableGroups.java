@@ -46,6 +46,12 @@ public final class TableGroups implements KeyGroups {
         return start;
     }
 
+    /// The table whose storage holds the key, or else precedes it.
+    public @Nullable TableDescriptor tableAtOrBefore(ByteSlice key, Catalog catalog) {
+        Map.Entry<ByteSlice, Long> storage = ownersIn(catalog).entryBefore(key, true);
+        return storage == null ? null : catalog.table(storage.getValue());
+    }
+
     /// Updates the last layout by the tables that have changed. Removals come first, since storage can pass to another table.
     private PersistentTreeMap<ByteSlice, Long> ownersIn(Catalog catalog) {
         Layout known = layout;

@@ -117,7 +117,7 @@ final class CatalogDiff {
         return one == other;
     }
 
-    private static boolean isEquivalent(Object one, Object other) {
+    static boolean isEquivalent(Object one, Object other) {
         return isIdentical(one, other) || definition(one).equals(definition(other));
     }
 

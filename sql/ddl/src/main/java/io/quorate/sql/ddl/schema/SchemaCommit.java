@@ -95,6 +95,7 @@ public final class SchemaCommit {
         memory.release();
         NewVersion committed = result;
         if (committed != null) {
+            SchemaEvents.recordObjects(manager.env(), overlay.base(), committed.catalog());
             manager.announce(committed);
             changes.locks().noteCommitted();
             oldCounters.delete(manager.counters(), committed.catalog(), changes.temporary());

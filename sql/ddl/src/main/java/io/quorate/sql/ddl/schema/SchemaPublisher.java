@@ -109,6 +109,7 @@ public final class SchemaPublisher {
                             transaction.statement().readTimestamp(),
                             manager.env().clusterVersion());
             transaction.commit(Timestamp.MAX);
+            SchemaEvents.recordIndexes(manager.env(), overlay.base(), result.catalog());
             manager.spread(result);
             return result.catalog();
         } catch (QuorateException failed) {

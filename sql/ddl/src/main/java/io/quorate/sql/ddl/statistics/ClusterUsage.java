@@ -103,6 +103,11 @@ public final class ClusterUsage {
         add(new Count(UsageCounter.Kind.DEADLOCKS.of(database), 1));
     }
 
+    /// What this node has counted since the last call, for its history. For one thread at a time.
+    public List<Count> takeUnrecorded() {
+        return counters.takeUnrecorded();
+    }
+
     /// See [NodeUsage#add].
     boolean add(Count count) {
         return counters.add(count, schemas.catalog());

@@ -40,6 +40,9 @@ final class NodeUsage {
         /// The part of the total that was taken to be saved.
         volatile long taken;
 
+        /// The part of the total that was taken for the history.
+        volatile long recorded;
+
         /// Whether anything was taken since the last reset.
         volatile boolean isKnownUsed;
 
@@ -107,6 +110,19 @@ final class NodeUsage {
                 counts.add(new Count(counter, total - cell.taken));
                 cell.taken = total;
                 cell.isKnownUsed = true;
+            }
+        });
+        return counts;
+    }
+
+    /// As [#takeUnsaved], for the node's history.
+    List<Count> takeUnrecorded() {
+        List<Count> counts = new ArrayList<>();
+        cells.forEach((counter, cell) -> {
+            long total = cell.total.sum();
+            if (total > cell.recorded) {
+                counts.add(new Count(counter, total - cell.recorded));
+                cell.recorded = total;
             }
         });
         return counts;

@@ -7,7 +7,9 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.statistics.UsageCounter;
+import io.quorate.sql.history.HistoryFunctions;
 import io.quorate.sql.session.replication.SlotFunctions;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.SnapshotNames;
@@ -111,6 +113,11 @@ public final class CatalogCalls {
                     new Interval(0, 0, session.transactions().active().readLagNanos() / 1_000);
             default -> overCatalog(function, arguments, schema);
         };
+    }
+
+    HistoryFunctions history(SystemContext context) {
+        return new HistoryFunctions(
+                services.env(), services.meta().nodes(), Principal.of(context), context.warnings());
     }
 
     /// There is no control file, so only the identifier has a value.

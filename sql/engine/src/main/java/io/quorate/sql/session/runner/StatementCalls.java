@@ -14,6 +14,7 @@ import io.quorate.sql.function.LargeObjectCalls;
 import io.quorate.sql.function.LockCalls;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.Volatility;
+import io.quorate.sql.history.HistoryFunctions;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.QueryArguments;
 import io.quorate.sql.nested.RoutineHost;
@@ -381,6 +382,12 @@ record StatementCalls(
         }
         if (function.equals("pg_get_sequence_data") && arguments[0] instanceof Long oid) {
             return functions.sequences().dataOf(schema, oid);
+        }
+        if (HistoryFunctions.answers(function)) {
+            return functions
+                    .catalog()
+                    .history(functions.systemViews().apply(schema))
+                    .call(function, arguments);
         }
         if (UsageFunctions.answers(function) && arguments[0] instanceof Long oid) {
             return new UsageFunctions(functions.systemViews().apply(schema)).call(function, oid);

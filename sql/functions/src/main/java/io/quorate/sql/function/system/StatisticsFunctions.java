@@ -22,7 +22,13 @@ public final class StatisticsFunctions {
                     "pg_stat_get_tuples_deleted",
                     "pg_stat_get_tuples_hot_updated",
                     "pg_stat_get_tuples_inserted",
-                    "pg_stat_get_tuples_updated");
+                    "pg_stat_get_tuples_updated",
+                    "quorate_contention_history",
+                    "quorate_key_range_history",
+                    "quorate_metric_history",
+                    "quorate_slow_statement_history",
+                    "quorate_statement_history",
+                    "quorate_table_history");
 
     private StatisticsFunctions() {}
 

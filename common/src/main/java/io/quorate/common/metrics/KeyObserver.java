@@ -1,0 +1,13 @@
+package io.quorate.common.metrics;
+
+import io.quorate.common.bytes.ByteSlice;
+
+/// Learns which keys the regions that a node leads are asked for. It is called on any thread, must not block, and copies the keys that
+/// it keeps.
+public interface KeyObserver {
+    /// @param requests how many the sample stands for
+    default void sampled(ByteSlice key, long requests) {}
+
+    /// A write or a lock was refused because the key has a newer version.
+    default void conflicted(ByteSlice key) {}
+}

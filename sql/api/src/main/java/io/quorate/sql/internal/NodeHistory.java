@@ -1,0 +1,21 @@
+package io.quorate.sql.internal;
+
+import java.util.List;
+import java.util.function.BiFunction;
+
+/// The running recorder of a node's history.
+public interface NodeHistory {
+    /// For how long single seconds are kept, in memory.
+    int SECONDS_MAX = 300;
+
+    /// When the newest second ended, in seconds since 1970, counted from the wall clock at the start.
+    long newestSecond();
+
+    /// Newest first. Needs neither the disk nor other nodes.
+    ///
+    /// @param second takes a second's statements by bucket of latency, and its errors
+    <T> List<T> latestSeconds(int count, BiFunction<long[], Long, T> second);
+
+    /// Stores what is recorded so far, and stops.
+    void close();
+}

@@ -1,0 +1,51 @@
+package io.quorate.sql.history;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Divides the keys that were sampled in a period into ranges, which are the same for all its steps.
+final class HeatMap {
+    private final NavigableMap<ByteSlice, Range> byFirstKey = new TreeMap<>();
+
+    private record Range(long number, Place first, Place last) {}
+
+    HeatMap(List<Step> steps) {
+        Map<ByteSlice, Entry> keys = new HashMap<>();
+        for (Step step : steps) {
+            step.entries().forEach(sample -> keys.merge(sample.key(), sample, Entry::plus));
+        }
+        for (List<Entry> range : KeyRanges.divide(keys.values())) {
+            byFirstKey.put(
+                    range.getFirst().key(),
+                    new Range(
+                            byFirstKey.size() + 1L,
+                            Place.of(range.getFirst()),
+                            Place.of(range.getLast())));
+        }
+    }
+
+    /// One of the period's steps, with an entry for each range in place of its samples.
+    Step cellsOf(Step step) {
+        SortedMap<ByteSlice, Entry> cells = new TreeMap<>();
+        for (Entry sample : step.entries()) {
+            cells.merge(byFirstKey.floorKey(sample.key()), sample, Entry::plus);
+        }
+        return new Step(
+                step.series(), step.startMillis(), step.millis(), List.copyOf(cells.values()));
+    }
+
+    void fill(Entry cell, HistoryRow row) {
+        Range range =
+                Check.present(byFirstKey.floorEntry(cell.key()), "each key is in a range")
+                        .getValue();
+        row.add(range.number());
+        range.first().addNamesTo(row);
+        row.add(range.first().key(), range.last().key(), cell.weight());
+    }
+}

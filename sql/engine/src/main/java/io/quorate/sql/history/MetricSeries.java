@@ -1,0 +1,146 @@
+package io.quorate.sql.history;
+
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.metrics.Latency;
+import io.quorate.sql.monitor.StatementMonitor;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the main metrics of a node into one entry. Its sums are the milliseconds covered, the number of readings, the buckets of
+/// [#HISTOGRAMS], [#COUNTERS] and [#GAUGES]. These positions are stored, so a new metric must follow all others. For one thread at a time.
+final class MetricSeries {
+    static final String LOCK_WAITS = "quorate_sql_lock_waits_total";
+    static final String LOCK_WAIT_MICROS = "quorate_sql_lock_wait_micros_total";
+
+    private static final List<String> HISTOGRAMS =
+            List.of(
+                    StatementMonitor.LATENCY,
+                    "quorate_txn_commit_seconds",
+                    "quorate_raftstore_fsync_seconds");
+
+    private static final List<String> COUNTERS =
+            List.of(
+                    StatementMonitor.ERRORS,
+                    "quorate_txn_aborted_total",
+                    "quorate_txn_deadlocks_total",
+                    LOCK_WAITS,
+                    LOCK_WAIT_MICROS,
+                    "quorate_region_write_conflicts_total",
+                    "quorate_region_reads_total",
+                    "quorate_region_commands_total",
+                    "quorate_raftstore_log_written_bytes_total",
+                    "quorate_raftstore_leader_changes_total");
+
+    private static final List<Gauge> GAUGES =
+            List.of(
+                    new Gauge("quorate_pgwire_connections_open", 1, 1),
+                    new Gauge("quorate_raftstore_cpu_percent", 1, 1),
+                    new Gauge("quorate_sql_total_memory_bytes", 1024, 1),
+                    new Gauge("quorate_server_disk_free_bytes", 1024, 1),
+                    new Gauge("quorate_raftstore_pause_millis", 1, 1),
+                    new Gauge("quorate_raftstore_majority_round_trip_micros", 1, 1000));
+
+    private static final Codec<NodeId> NODE = Codecs.of(NodeId.class);
+
+    private static final int MILLIS = 0;
+    private static final int READINGS = 1;
+    private static final int FIRST_BUCKET = 2;
+    private static final int FIRST_COUNTER = FIRST_BUCKET + HISTOGRAMS.size() * Latency.BUCKETS;
+    private static final int FIRST_GAUGE = FIRST_COUNTER + COUNTERS.size();
+
+    /// Weeks of such readings add up without overflow.
+    private static final long READING_MAX = 1L << 40;
+
+    private final Env env;
+    private final Entry nothing;
+    private long readings;
+    private List<Long> taken;
+
+    /// The units are multiples of the metric's own.
+    private record Gauge(String name, long storedUnit, long shownUnit) {}
+
+    MetricSeries(Env env) {
+        this.env = env;
+        nothing = Entry.of(Codecs.encode(NODE, env.node()), 0);
+        taken = totals();
+    }
+
+    /// An entry that covers no time.
+    Entry nothing() {
+        return nothing;
+    }
+
+    /// What has changed since the last call.
+    Entry take() {
+        List<Long> totals = totals();
+        List<Long> sums = new ArrayList<>(FIRST_GAUGE + GAUGES.size());
+        for (int i = 0; i < totals.size(); i++) {
+            sums.add(Math.max(0, totals.get(i) - taken.get(i)));
+        }
+        taken = totals;
+        for (Gauge gauge : GAUGES) {
+            sums.add(
+                    Math.clamp(
+                            env.metrics().value(gauge.name()) / gauge.storedUnit(),
+                            0,
+                            READING_MAX));
+        }
+        return nothing.withSums(sums);
+    }
+
+    private List<Long> totals() {
+        List<Long> totals = new ArrayList<>(FIRST_GAUGE);
+        totals.add(env.clock().nanos() / 1_000_000);
+        totals.add(readings++);
+        for (String name : HISTOGRAMS) {
+            Arrays.stream(env.metrics().latency(name).counts()).forEach(totals::add);
+        }
+        COUNTERS.forEach(name -> totals.add(env.metrics().value(name)));
+        return totals;
+    }
+
+    static void fill(Entry entry, HistoryRow row) {
+        row.add((long) Codecs.decode(NODE, entry.key()).value(), (double) entry.sum(MILLIS) / 1000);
+        for (String name : HISTOGRAMS) {
+            long[] buckets = buckets(entry, name);
+            row.add(
+                    Arrays.stream(buckets).sum(),
+                    quantileMillis(buckets, 0.5),
+                    quantileMillis(buckets, 0.99));
+        }
+        for (String name : COUNTERS) {
+            if (name.equals(LOCK_WAIT_MICROS)) {
+                row.addMicros(count(entry, name));
+            } else {
+                row.add(count(entry, name));
+            }
+        }
+        for (int i = 0; i < GAUGES.size(); i++) {
+            double mean = (double) entry.sum(FIRST_GAUGE + i) / (double) entry.sum(READINGS);
+            row.add(
+                    mean
+                            * (double) GAUGES.get(i).storedUnit()
+                            / (double) GAUGES.get(i).shownUnit());
+        }
+    }
+
+    static long[] buckets(Entry entry, String histogram) {
+        int first = FIRST_BUCKET + HISTOGRAMS.indexOf(histogram) * Latency.BUCKETS;
+        return IntStream.range(first, first + Latency.BUCKETS).mapToLong(entry::sum).toArray();
+    }
+
+    static long count(Entry entry, String counter) {
+        return entry.sum(FIRST_COUNTER + COUNTERS.indexOf(counter));
+    }
+
+    private static @Nullable Double quantileMillis(long[] buckets, double fraction) {
+        double seconds = Latency.quantile(buckets, fraction);
+        return Double.isNaN(seconds) ? null : seconds * 1000;
+    }
+}

@@ -1,0 +1,87 @@
+package io.quorate.sql.history;
+
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.monitor.StatementKey;
+import io.quorate.sql.monitor.StatementTotals;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Turns the growth of a statement's totals into an entry. Its sums are a weight and then the function's figures in their order, with times
+/// in microseconds.
+final class StatementSeries {
+    static final int QUERY_CHARS_MAX = 1_000;
+    static final int PLAN_CHARS_MAX = 2_000;
+
+    private static final Codec<StatementKey> KEY = Codecs.of(StatementKey.class);
+    private static final Codec<Detail> DETAIL = Codecs.of(Detail.class);
+
+    /// A name is null if its object had been dropped.
+    record Detail(
+            @Nullable String user,
+            @Nullable String database,
+            String query,
+            @Nullable String plan) {}
+
+    private StatementSeries() {}
+
+    /// @param before null if all runs are new
+    static Entry entryOf(@Nullable StatementTotals before, StatementTotals now, Catalog catalog) {
+        long[] totals = sumsOf(now);
+        long[] earlier = before == null ? new long[totals.length] : sumsOf(before);
+        StatementKey key = now.key();
+        RoleDescriptor role = RoleDirectory.find(catalog.schema(Catalog.SHARED), key.user());
+        DatabaseDescriptor database = catalog.database(key.database());
+        Detail detail =
+                new Detail(
+                        role == null ? null : role.name(),
+                        database == null ? null : database.name(),
+                        Entry.cut(now.query(), QUERY_CHARS_MAX),
+                        now.plan().isEmpty() ? null : Entry.cut(now.plan(), PLAN_CHARS_MAX));
+        return new Entry(
+                Codecs.encode(KEY, key),
+                key.user(),
+                Codecs.encode(DETAIL, detail),
+                0,
+                IntStream.range(0, totals.length).mapToObj(i -> totals[i] - earlier[i]).toList());
+    }
+
+    private static long[] sumsOf(StatementTotals totals) {
+        StatementTotals.Work work = totals.work();
+        long planMicros = Math.round(totals.planning().total() * 1000);
+        long micros = planMicros + Math.round(totals.execution().total() * 1000);
+        // The total leaves out failed runs, but one that timed out should have weight.
+        long weight = micros + (work.lockNanos() + work.readNanos()) / 1000;
+        return new long[] {
+            weight,
+            totals.execution().count(),
+            totals.errors(),
+            totals.rows(),
+            micros,
+            planMicros,
+            work.lockNanos() / 1000,
+            work.readNanos() / 1000,
+            work.commitNanos() / 1000,
+            work.keysRead(),
+            totals.roundTrips(),
+            work.restarts()
+        };
+    }
+
+    static void fill(Entry entry, HistoryRow row) {
+        Detail detail = Codecs.decode(DETAIL, entry.detail());
+        row.add(
+                detail.user(),
+                detail.database(),
+                Codecs.decode(KEY, entry.key()).queryId(),
+                detail.query(),
+                detail.plan());
+        row.add(entry.sum(1), entry.sum(2), entry.sum(3));
+        row.addMicros(entry.sum(4), entry.sum(5), entry.sum(6), entry.sum(7), entry.sum(8));
+        row.add(entry.sum(9), entry.sum(10), entry.sum(11));
+    }
+}

@@ -1,0 +1,316 @@
+package io.quorate.tests.sim.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Disk;
+import io.quorate.common.env.Promise;
+import io.quorate.sim.DiskSpeed;
+import io.quorate.sim.SimDisk;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.schema.Scenario;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// What the history functions tell after a problem has ended.
+class StoredHistoryTest {
+    private static final String ALWAYS = "_history('-infinity', 'infinity') ";
+    private static final String METRICS = " FROM quorate_metric" + ALWAYS;
+    private static final String STATEMENTS = " FROM quorate_statement" + ALWAYS;
+    private static final String SLOW = " FROM quorate_slow_statement" + ALWAYS;
+    private static final String TABLES = " FROM quorate_table" + ALWAYS;
+    private static final String CONTENTION = " FROM quorate_contention" + ALWAYS;
+    private static final String RANGES = " FROM quorate_key_range" + ALWAYS;
+
+    private final Scenario cluster = new Scenario();
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void aLockWaitAndAHotRowDifferAfterARestart() {
+        Scenario.Connection holder = start();
+        waitForRow(holder, cluster.connect(2));
+        List<Promise<String>> writers = new ArrayList<>();
+        for (Scenario.Connection each : List.of(holder, cluster.connect(2), cluster.connect(3))) {
+            writers.add(
+                    each.start(times(15, "BEGIN; UPDATE t SET v = v + 1 WHERE id = 9; COMMIT")));
+        }
+        writers.forEach(cluster::promptly);
+        pass(11);
+        holder.run("DROP TABLE t");
+        Cluster.NODES.forEach(node -> cluster.machine(node.value()).kill());
+        Cluster.NODES.forEach(node -> cluster.machine(node.value()).restart());
+        Scenario.Connection reader = record();
+
+        assertThat(
+                        reader.query(
+                                "SELECT key, waits > 10, longest_wait_ms > 2500"
+                                        + CONTENTION
+                                        + "ORDER BY 1"))
+                .isEqualTo("t/7|false|true t/9|true|false");
+        assertThat(
+                        reader.query(
+                                "SELECT node, runs, kind, key, holder_query"
+                                        + SLOW
+                                        + "WHERE lock_ms > 2500"))
+                .isEqualTo("2|1|row|t/7|UPDATE t SET v = -v WHERE id = $1");
+        assertThat(
+                        reader.query(
+                                "SELECT user_name, database, query, calls"
+                                        + STATEMENTS
+                                        + "WHERE lock_ms > 2500"))
+                .isEqualTo("quorate|quorate|UPDATE t SET v = $1 WHERE id = $2|1");
+        assertThat(reader.query("SELECT node" + METRICS + "WHERE lock_wait_ms > 2500"))
+                .isEqualTo("2");
+    }
+
+    @Test
+    void aConflictCountsAtItsKey() {
+        Scenario.Connection loser = start();
+        loser.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT * FROM t WHERE id = 3");
+        cluster.connect(2).run("UPDATE t SET v = 0 WHERE id = 3");
+        assertThat(loser.query("UPDATE t SET v = 1 WHERE id = 3")).contains("40001");
+        loser.run("ROLLBACK");
+        assertThat(loser.query("SELECT key" + CONTENTION + "WHERE conflicts > 0")).isEqualTo("t/3");
+    }
+
+    @Test
+    void loadIsByTableIndexAndKeyAndByPeriod() {
+        Scenario.Connection client = start();
+        pass(20);
+        String since = client.query("SELECT now()::text");
+        client.run(times(3, "SELECT id FROM t WHERE v = 5"));
+        cluster.connect(2).run(times(20, "SELECT v FROM t WHERE id = 42"));
+        pass(11);
+        client.run("SELECT pg_stat_statements_reset(); SELECT pg_stat_reset()");
+        client.run(times(4, "SELECT id FROM t WHERE v = 5"));
+        String period = "_history('" + since + "', 'infinity') ";
+
+        assertThat(
+                        client.query(
+                                "SELECT table_name, index_name, seq_scans, seq_rows, index_scans, inserts FROM quorate_table"
+                                        + period))
+                .isEqualTo("t|null|7|700|20|0 t|t_pkey|0|0|20|0");
+        assertThat(
+                        client.query(
+                                "SELECT calls, rows, keys_read FROM quorate_statement"
+                                        + period
+                                        + "WHERE query LIKE '%v = $1'"))
+                .isEqualTo("7|7|700");
+        assertThat(
+                        client.query(
+                                "SELECT first_key, last_key, requests FROM quorate_key_range"
+                                        + period
+                                        + "ORDER BY 3 DESC LIMIT 1"))
+                .isEqualTo("t/42|t/42|20");
+        assertThat(
+                        client.query(
+                                "SELECT seq_scans FROM quorate_table_history('"
+                                        + since
+                                        + "', 'infinity', '1 s') WHERE seq_scans > 0"))
+                .isEqualTo("3 4");
+        assertThat(
+                        client.query(
+                                "SELECT sum(inserts)::int, sum(index_scans)::int FROM quorate_table_history('-infinity', now() - interval '22 s', '1 day')"))
+                .isEqualTo("100|0");
+    }
+
+    @Test
+    void aSlowDiskShowsAtItsNodeAndASilentNodeIsNamed() {
+        Scenario.Connection client = start();
+        cluster.machine(3).diskSpeed(DiskSpeed.syncing(Duration.ofMillis(80)));
+        pass(11);
+        cluster.machine(3).diskSpeed(DiskSpeed.FAST);
+        assertThat(client.query("SELECT node" + METRICS + "WHERE fsync_p99_ms > 50"))
+                .isEqualTo("3");
+
+        cluster.machine(3).kill();
+        pass(10);
+        assertThat(client.query("SELECT node" + METRICS + "ORDER BY 1")).isEqualTo("1 2");
+        assertThat(client.takeNotices())
+                .singleElement()
+                .asString()
+                .contains("the history of node 3 is missing");
+    }
+
+    @Test
+    void aRoleSeesOnlyItsOwnAndNoPasswordIsStored() throws IOException {
+        Scenario.Connection admin = start();
+        admin.run(
+                "CREATE ROLE ann PASSWORD 'secret'; GRANT ALL ON t TO ann; ALTER TABLE unused OWNER TO ann");
+        for (String failing :
+                List.of(
+                        "CREATE ROLE ann PASSWORD 'secret'",
+                        "CREATE ROLE ann PASSWORD 'secret'",
+                        "SELECT 'secret'::int")) {
+            admin.query(failing);
+        }
+        Scenario.Connection ann = cluster.connect(2);
+        ann.run("SET SESSION AUTHORIZATION ann");
+        ann.run("INSERT INTO unused VALUES (1)");
+        waitForRow(admin, ann);
+        pass(11);
+
+        assertThat(
+                        admin.query(
+                                "SELECT sqlstate, runs"
+                                        + SLOW
+                                        + "WHERE sqlstate IS NOT NULL ORDER BY 1"))
+                .isEqualTo("22P02|1 42710|2");
+        assertThat(ann.query("SELECT DISTINCT user_name" + STATEMENTS)).isEqualTo("ann");
+        assertThat(ann.query("SELECT key, holder_query" + SLOW))
+                .isEqualTo("t/7|<insufficient privilege>");
+        assertThat(ann.query("SELECT DISTINCT table_name" + TABLES)).isEqualTo("unused");
+        assertThat(ann.query("SELECT DISTINCT table_name" + RANGES)).isEqualTo("unused");
+        assertThat(ann.query("SELECT count(*)" + CONTENTION)).isEqualTo("0");
+        admin.run("GRANT pg_read_all_stats TO ann");
+        assertThat(ann.query("SELECT key" + CONTENTION)).isEqualTo("t/7");
+        assertThat(stored(1)).contains("PASSWORD $1").doesNotContain("secret");
+    }
+
+    @Test
+    void recordingNeedsNoMajorityAndSparesTheReserve() throws IOException {
+        start();
+        cluster.machine(2).kill();
+        cluster.machine(3).kill();
+        pass(11);
+        int bytes = stored(1).length();
+        pass(10);
+        assertThat(stored(1).length() - bytes).as("an idle step").isBetween(1, 200);
+
+        SimDisk disk = cluster.machine(1).disk();
+        disk.limitBytes(disk.usedBytes() * 11 / 10);
+        pass(1);
+        assertThat(cluster.metric(1, "quorate_raftstore_disk_full")).isEqualTo(1);
+        bytes = stored(1).length();
+        pass(30);
+        assertThat(stored(1)).hasSize(bytes);
+        disk.limitBytes(Long.MAX_VALUE);
+        pass(11);
+        assertThat(stored(1).length() - bytes).as("the steps that waited").isGreaterThan(400);
+    }
+
+    @Test
+    void anIdleClusterProposesNoMoreThanWithoutHistory() {
+        cluster.connect(1);
+        pass(10);
+        long without = proposalsIn(30);
+        record();
+        assertThat(proposalsIn(30)).isLessThanOrEqualTo(without + 1);
+    }
+
+    @Test
+    void nothingIsStoredWhileANodeMayGoBackToTheLastRelease() throws IOException {
+        cluster.startAs(new VersionRange(4, 4));
+        Scenario.Connection client = record();
+        pass(11);
+        assertThat(stored(1)).isEmpty();
+        assertThat(client.query("SELECT *" + METRICS)).contains("0A000");
+    }
+
+    @Test
+    void oddArgumentsGiveAnErrorOrNoRows() {
+        Scenario.Connection client = record();
+        String call = "SELECT count(*) FROM quorate_metric_history(%s)";
+        for (String step : List.of("0", "-1 h", "10 s", "100000000 years")) {
+            assertThat(
+                            client.query(
+                                    call.formatted(
+                                            "now() - interval '1 day', now(), '" + step + "'")))
+                    .contains("22023");
+        }
+        for (String period :
+                List.of(
+                        "'infinity', '-infinity'",
+                        "NULL, now()",
+                        "'1000-01-01', '1001-01-01', '1 s'")) {
+            assertThat(client.query(call.formatted(period))).isEqualTo("0");
+        }
+        assertThat(client.query(call.formatted("'-infinity', 'infinity', '1000 years'")))
+                .isEqualTo("3");
+    }
+
+    @Test
+    void committedSchemaChangesAreEvents() {
+        Scenario.Connection client = start();
+        client.run("BEGIN; DROP TABLE t; ROLLBACK; CREATE TEMP TABLE mine (a int)");
+        client.run("CREATE INDEX CONCURRENTLY by_v ON t (v)");
+        client.run("DROP INDEX by_v");
+        client.run("ALTER TABLE unused ADD b int");
+        client.run("CREATE ROLE ann PASSWORD 'secret'");
+        assertThat(
+                        client.query(
+                                "SELECT message || ';' FROM quorate_internal.events WHERE kind = 'ddl' ORDER BY recorded_at"))
+                .isEqualTo(
+                        "created table public.t, created table public.unused; altered table public.t;"
+                                + " created index by_v on table public.t;"
+                                + " dropped index by_v on table public.t; altered table public.unused; created role ann;");
+    }
+
+    private Scenario.Connection start() {
+        Scenario.Connection client = record();
+        client.run(
+                "BEGIN; CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE unused (id int PRIMARY KEY); COMMIT");
+        client.run("INSERT INTO t SELECT i, i FROM generate_series(1, 100) i");
+        client.run("ANALYZE t");
+        return client;
+    }
+
+    private Scenario.Connection record() {
+        Scenario.Connection client = cluster.connect(1);
+        for (Cluster.Node node : cluster.cluster().running()) {
+            cluster.world.run(
+                    node.env(),
+                    () ->
+                            cluster.engine(node.id().value())
+                                    .startHistory(node.raft().diskReserve()::isLow));
+        }
+        return client;
+    }
+
+    private void waitForRow(Scenario.Connection holder, Scenario.Connection waiter) {
+        holder.run("BEGIN; UPDATE t SET v = -v WHERE id = 7");
+        Promise<String> waiting = waiter.start("UPDATE t SET v = 0 WHERE id = 7");
+        pass(3);
+        holder.run("COMMIT");
+        cluster.promptly(waiting);
+    }
+
+    private long proposalsIn(int seconds) {
+        long before = cluster.cluster().everCounted("quorate_raftstore_proposals_total");
+        pass(seconds);
+        return cluster.cluster().everCounted("quorate_raftstore_proposals_total") - before;
+    }
+
+    private static String times(int count, String script) {
+        return String.join("; ", Collections.nCopies(count, script));
+    }
+
+    private void pass(int seconds) {
+        cluster.world.runFor(Duration.ofSeconds(seconds));
+    }
+
+    /// A node's files, with a character for each byte.
+    private String stored(int node) throws IOException {
+        SimDisk disk = cluster.machine(node).disk();
+        StringBuilder text = new StringBuilder();
+        for (String name : disk.list("history")) {
+            try (Disk.DiskFile file = disk.open("history/" + name)) {
+                byte[] bytes = new byte[(int) file.size()];
+                file.read(ByteBuffer.wrap(bytes), 0);
+                text.append(new String(bytes, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return text.toString();
+    }
+}
