@@ -48,8 +48,7 @@ class StoredHistoryTest {
         writers.forEach(cluster::promptly);
         pass(11);
         holder.run("DROP TABLE t");
-        Cluster.NODES.forEach(node -> cluster.machine(node.value()).kill());
-        Cluster.NODES.forEach(node -> cluster.machine(node.value()).restart());
+        Cluster.NODES.forEach(node -> cluster.cluster().restartAs(node, VersionRange.SUPPORTED));
         Scenario.Connection reader = record();
 
         assertThat(
