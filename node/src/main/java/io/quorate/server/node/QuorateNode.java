@@ -336,7 +336,10 @@ public final class QuorateNode implements AutoCloseable {
     public void listen(InetSocketAddress address, @Nullable ClientTls tls) {
         if (tls != null && tls.contexts() instanceof NodeCertificates certificates) {
             monitor.watchCertificate(certificates::expiry);
+            sql.reportSetting("ssl_cert_file", certificates.certificateFile().toString());
+            sql.reportSetting("ssl_key_file", certificates.keyFile().toString());
         }
+        sql.reportSetting("listen_addresses", address.getHostString());
         pgServer.set(PgServer.start(env, sql, address, tls, clientSocketsMax));
     }
 

@@ -63,6 +63,14 @@ public final class NodeCertificates implements Supplier<SSLContext> {
         return reloadIfChanged().expiry();
     }
 
+    public Path certificateFile() {
+        return directory.resolve(CERTIFICATE_FILE).toAbsolutePath();
+    }
+
+    public Path keyFile() {
+        return directory.resolve(KEY_FILE).toAbsolutePath();
+    }
+
     private synchronized Loaded reloadIfChanged() {
         List<String> current = stamps();
         if (!current.equals(stamps)) {

@@ -6,6 +6,7 @@ import io.quorate.server.console.ConsoleApi;
 import io.quorate.server.console.RequestGuard;
 import io.quorate.server.console.Site;
 import io.quorate.server.logging.ProcessLog;
+import io.quorate.server.logging.TextLayout;
 import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.node.QuorateNode;
 import io.quorate.server.tracing.OtlpExporter;
@@ -162,6 +163,7 @@ final class MonitoringOptions {
         if (log != null) {
             log.showStatementSamples();
             node.monitor().sql().onLogLevel(log::setLevel);
+            node.monitor().sql().reportSetting("log_timezone", TextLayout.ZONE.getId());
         }
         if (otlpEndpoint != null) {
             if (exporter == null) {

@@ -13,9 +13,11 @@ import java.util.List;
 /// Formats an event as one line that starts with its time. Only a stack trace takes more lines, each indented by a tab,
 /// so no message can pass for another event.
 public final class TextLayout extends LayoutBase<ILoggingEvent> {
+    /// The zone of the times in the log.
+    public static final ZoneId ZONE = ZoneId.systemDefault();
+
     private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX")
-                    .withZone(ZoneId.systemDefault());
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX").withZone(ZONE);
 
     /// For each cause.
     private static final int FRAMES_MAX = 20;

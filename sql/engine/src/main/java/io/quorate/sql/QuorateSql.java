@@ -419,6 +419,11 @@ public final class QuorateSql
         services.logSettings().setOwnSlowMillis(millis);
     }
 
+    /// Gives later sessions the value of `listen_addresses`, `log_timezone`, `ssl_cert_file` or `ssl_key_file`.
+    public void reportSetting(String name, String value) {
+        services.nodeSettings().set(name, value);
+    }
+
     /// Tells the listener each new value of `log_min_messages`, or null after a RESET. It must not block.
     public void onLogLevel(Consumer<@Nullable Level> listener) {
         services.logSettings().onLevel(listener);

@@ -10,6 +10,7 @@ import io.quorate.sql.backup.SchemaSessions;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
@@ -38,6 +39,7 @@ import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.plancache.PlanCache;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.LogSettings;
+import io.quorate.sql.session.setting.NodeSettings;
 import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.system.ColocationGroupsView;
 import io.quorate.sql.system.EventsView;
@@ -58,6 +60,7 @@ import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the [Services] of a node on its lower layers. [QuorateSql] starts and stops them.
@@ -132,6 +135,7 @@ record ServiceFactory(
                 publishers,
                 monitor,
                 logSettings,
+                new NodeSettings(),
                 regions,
                 new SessionClock(env.clock()).nowMicros());
     }
@@ -152,12 +156,8 @@ record ServiceFactory(
     private SystemCatalog systemCatalog(
             StatementMonitor monitor, ClusterEvents events, Jobs jobs, SlotPositions positions) {
         SubscriptionViews subscriptions = new SubscriptionViews(transactions, env.clock());
-        return new SystemCatalog(
-                env.metrics(),
-                FUNCTIONS,
-                memory.systemViewBytesMax(),
+        List<SystemView> views =
                 List.of(
-                        StatementsView.of(monitor),
                         SlowStatementViews.statements(monitor.records()),
                         SlowStatementViews.waits(monitor.records()),
                         SlowStatementViews.errors(monitor.records()),
@@ -170,7 +170,16 @@ record ServiceFactory(
                         LinksView.of(meta),
                         subscriptions.status(),
                         JobsView.of(jobs.registry()),
-                        ColocationGroupsView.of()),
+                        ColocationGroupsView.of());
+        return new SystemCatalog(
+                env.metrics(),
+                FUNCTIONS,
+                memory.systemViewBytesMax(),
+                version ->
+                        Stream.concat(
+                                        Stream.of(StatementsView.of(monitor, version)),
+                                        views.stream())
+                                .toList(),
                 contents -> {
                     new SlotViews(positions).register(contents);
                     subscriptions.register(contents);

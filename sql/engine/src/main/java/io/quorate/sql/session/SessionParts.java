@@ -87,27 +87,24 @@ final class SessionParts implements AutoCloseable {
         DatabaseDescriptor database = services.schemas().catalog().database(login.database());
         DatabaseLocale locale = database == null ? DatabaseLocale.C : database.locale();
         InetSocketAddress server = login.client().serverAddress();
+        Map<String, String> readOnly =
+                Map.of(
+                        "lc_collate",
+                        locale.collate(),
+                        "lc_ctype",
+                        locale.ctype(),
+                        "ssl",
+                        login.client().wasOfferedTls() ? "on" : "off",
+                        "port",
+                        Integer.toString(server == null ? 0 : server.getPort()),
+                        Settings.DATA_DIRECTORY,
+                        services.env().disk().machinePath(""),
+                        "max_connections",
+                        Integer.toString(services.limits().connectionsMax()),
+                        "superuser_reserved_connections",
+                        Integer.toString(services.limits().superuserConnections()));
         Settings settings =
-                new Settings(
-                        Map.of(
-                                "lc_collate",
-                                locale.collate(),
-                                "lc_ctype",
-                                locale.ctype(),
-                                "ssl",
-                                login.client().wasOfferedTls() ? "on" : "off",
-                                "port",
-                                Integer.toString(server == null ? 0 : server.getPort()),
-                                "listen_addresses",
-                                server == null ? "" : server.getHostString(),
-                                Settings.DATA_DIRECTORY,
-                                services.env().disk().machinePath(""),
-                                "max_connections",
-                                Integer.toString(services.limits().connectionsMax()),
-                                "superuser_reserved_connections",
-                                Integer.toString(services.limits().superuserConnections())),
-                        notices::add,
-                        memory.state());
+                new Settings(services.nodeSettings().with(readOnly), notices::add, memory.state());
         settings.readClusterSettingsFrom(name -> {
             String value =
                     ClusterSettings.valueOf(name, services.schemas().catalog(), login.database());

@@ -10,6 +10,8 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.monitor.StatementKey;
 import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.monitor.StatementTotals;
@@ -24,19 +26,18 @@ import org.jspecify.annotations.Nullable;
 /// `pg_stat_statements` for the whole cluster: the columns of PostgreSQL's extension, then `errors`, `plan`, `round_trips`,
 /// `keys_read`, `restarts` and `lock_time`. Those about buffers, the WAL and JIT are 0; exporters select them by name.
 public final class StatementsView {
-    private static final Shape SHAPE =
-            new Shape(Schema.PG_CATALOG, "pg_stat_statements", 13_910, false, columns());
-
     private StatementsView() {}
 
-    public static SystemView of(StatementMonitor monitor) {
+    public static SystemView of(StatementMonitor monitor, PostgresVersion version) {
+        Shape shape =
+                new Shape(Schema.PG_CATALOG, "pg_stat_statements", 13_910, false, columns(version));
         return new SystemView(
-                SHAPE.oid(),
-                SHAPE.schema(),
-                SHAPE.name(),
-                SHAPE.columns(),
+                shape.oid(),
+                shape.schema(),
+                shape.name(),
+                shape.columns(),
                 (context, scan) ->
-                        RowSet.stream(SHAPE, context, scan, rows -> fill(monitor, context, rows)));
+                        RowSet.stream(shape, context, scan, rows -> fill(monitor, context, rows)));
     }
 
     /// `pg_stat_statements_reset`.
@@ -97,7 +98,7 @@ public final class StatementsView {
                 .set("stddev_" + stage + "_time", (Object) timing.standardDeviation());
     }
 
-    private static List<SystemColumn> columns() {
+    private static List<SystemColumn> columns(PostgresVersion version) {
         List<SystemColumn> columns = new ArrayList<>();
         add(columns, SqlType.OID, "userid dbid");
         add(columns, SqlType.BOOL, "toplevel");
@@ -132,6 +133,18 @@ public final class StatementsView {
         for (String stage : List.of("inlining", "optimization", "emission")) {
             add(columns, SqlType.INT8, "jit_" + stage + "_count");
             add(columns, SqlType.FLOAT8, "jit_" + stage + "_time");
+        }
+        if (version.has(Difference.NEWER_STATEMENT_COLUMNS)) {
+            add(
+                    columns,
+                    SqlType.FLOAT8,
+                    "shared_blk_read_time shared_blk_write_time local_blk_read_time local_blk_write_time jit_deform_time");
+            add(
+                    columns,
+                    SqlType.INT8,
+                    "jit_deform_count wal_buffers_full parallel_workers_to_launch parallel_workers_launched");
+            columns.add(new SystemColumn("stats_since", SqlType.TIMESTAMPTZ, false));
+            columns.add(new SystemColumn("minmax_stats_since", SqlType.TIMESTAMPTZ, false));
         }
         add(columns, SqlType.INT8, "errors");
         columns.add(new SystemColumn("plan", SqlType.TEXT, false));

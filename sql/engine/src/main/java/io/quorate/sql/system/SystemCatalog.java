@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The system's own relations and the functions over them.
@@ -64,7 +65,7 @@ public final class SystemCatalog {
     private final Metrics metrics;
     private final Functions functions;
     private final ViewCache cache;
-    private final List<SystemView> more;
+    private final Function<PostgresVersion, List<SystemView>> ofNode;
     private final Consumer<Contents> stored;
     private final RoutineNames routines;
 
@@ -72,20 +73,20 @@ public final class SystemCatalog {
     private final ObjectIndex.Keeper objects = new ObjectIndex.Keeper();
 
     /// @param cacheBytesMax the limit of the [ViewCache]
-    /// @param more views that read the running node, and bring their own columns
+    /// @param ofNode gives the views that read the running node, and bring their own columns
     /// @param stored registers the contents that are read from the cluster
     public SystemCatalog(
             Metrics metrics,
             Functions functions,
             long cacheBytesMax,
-            List<SystemView> more,
+            Function<PostgresVersion, List<SystemView>> ofNode,
             Consumer<Contents> stored) {
         binder = new Binder(functions);
         routines = new RoutineNames(functions);
         cache = new ViewCache(metrics, cacheBytesMax);
         this.metrics = metrics;
         this.functions = functions;
-        this.more = more;
+        this.ofNode = ofNode;
         this.stored = stored;
     }
 
@@ -98,6 +99,7 @@ public final class SystemCatalog {
     }
 
     private Views build(PostgresVersion version) {
+        List<SystemView> more = ofNode.apply(version);
 
         List<Shape> shapes = new ArrayList<>(Shape.read(Schema.PG_CATALOG, version));
         shapes.addAll(Shape.read(Oids.INFORMATION_SCHEMA, version));

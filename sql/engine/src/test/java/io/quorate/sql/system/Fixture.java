@@ -27,7 +27,7 @@ final class Fixture {
 
     static SystemCatalog catalog() {
         return new SystemCatalog(
-                new Metrics(), Functions.builtin(), Long.MAX_VALUE, List.of(), _ -> {});
+                new Metrics(), Functions.builtin(), Long.MAX_VALUE, _ -> List.of(), _ -> {});
     }
 
     static Schema schema(SystemCatalog catalog) {

@@ -22,9 +22,9 @@ public final class DefaultTimeZone {
     public static final String OF_FILES =
             "SELECT coalesce(max(setting), 'UTC') FROM pg_file_settings WHERE lower(name) = 'timezone' AND applied";
 
-    /// One row, for any user. `initdb` gives the log and the sessions the same zone.
+    /// One row, for any user. `initdb` gives the log and the sessions the same zone. Quorate's sessions begin in UTC.
     public static final String OF_LOG =
-            "SELECT coalesce(current_setting('log_timezone', true), 'UTC')";
+            "SELECT CASE WHEN version() LIKE '%(Quorate %' THEN 'UTC' ELSE current_setting('log_timezone', true) END";
 
     private DefaultTimeZone() {}
 }

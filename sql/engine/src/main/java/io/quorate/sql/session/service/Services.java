@@ -26,6 +26,7 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.plancache.PlanCache;
 import io.quorate.sql.session.setting.LogSettings;
+import io.quorate.sql.session.setting.NodeSettings;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.txn.internal.NodeTransactions;
@@ -62,6 +63,7 @@ public record Services(
         Publisher.Connector publishers,
         StatementMonitor monitor,
         LogSettings logSettings,
+        NodeSettings nodeSettings,
         RegionClient regions,
         long startMicros) {
 

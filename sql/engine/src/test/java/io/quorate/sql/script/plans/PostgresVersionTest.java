@@ -118,6 +118,14 @@ final class PostgresVersionTest {
         assertThat(answer(arguments)).isEqualTo("\"json\" text");
     }
 
+    @Test
+    void exportersFindTheStatementColumnsOf18() {
+        String query = "SELECT max(shared_blk_read_time), max(stats_since) FROM pg_stat_statements";
+        assertFails(query, "42703");
+        run(TO_18);
+        assertThat(answer(query)).isEqualTo("0|NULL");
+    }
+
     private void assertFails(String sql, String sqlState) {
         assertThat(Statements.answer(session, sql).getFirst())
                 .as(sql)

@@ -39,7 +39,7 @@ final class PlanSpaceTest {
                                     new Metrics(),
                                     Functions.builtin(),
                                     Long.MAX_VALUE,
-                                    List.of(),
+                                    _ -> List.of(),
                                     _ -> {})
                             .views());
     private final HeapBudget heap = new HeapBudget(1 << 29);

@@ -113,6 +113,15 @@ final class SecureClusterTest {
     }
 
     @Test
+    void theSettingsNameTheAddressAndTheCertificate() throws SQLException {
+        assertThat(value(admin, "SHOW listen_addresses")).isEqualTo("127.0.0.1");
+        assertThat(Path.of(value(admin, "SHOW ssl_cert_file")))
+                .isEqualTo(directory.resolve("certs/node.crt"));
+        assertThat(Path.of(value(admin, "SHOW ssl_key_file")))
+                .isEqualTo(directory.resolve("certs/node.key"));
+    }
+
+    @Test
     void everyNodeReportsItsPortAndTheEncryptionOfAllSessions() throws SQLException {
         run(admin, "CREATE TABLE visit (id int PRIMARY KEY); INSERT INTO visit VALUES (1)");
         for (int node = 0; node < ports.size(); node++) {
