@@ -110,7 +110,8 @@ public final class SystemFunctions {
         registry.function(
                 "show_config_by_name_missing_ok",
                 (c, a) -> {
-                    String value = c.setting(textAt(a, 0).toLowerCase(Locale.ROOT));
+                    String name = textAt(a, 0).toLowerCase(Locale.ROOT);
+                    String value = booleanAt(a, 1) ? settingIfReadable(c, name) : c.setting(name);
                     if (value == null && !booleanAt(a, 1)) {
                         throw unknownSetting(textAt(a, 0));
                     }
@@ -128,6 +129,18 @@ public final class SystemFunctions {
                     c.changeSetting(name, value, a[2] != null && booleanAt(a, 2));
                     return c.setting(name);
                 });
+    }
+
+    /// A setting that the role may not read counts as missing, as it was up to 0.4.0.
+    private static @Nullable String settingIfReadable(CallContext context, String name) {
+        try {
+            return context.setting(name);
+        } catch (QuorateException error) {
+            if (error.code() == ErrorCode.INSUFFICIENT_PRIVILEGE) {
+                return null;
+            }
+            throw error;
+        }
     }
 
     private static QuorateException unknownSetting(String name) {
