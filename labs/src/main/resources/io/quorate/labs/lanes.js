@@ -12,8 +12,8 @@
 //   cursor      the time of a vertical line
 //   formatTime  labels the axis; without it there is no axis
 //
-// Spans, marks and arrows may also have a label, a title (the tooltip), a tone (blue, teal, green, purple, amber, red
-// or gray), isCurrent, isFaded, and attributes for their element.
+// Spans, marks and arrows may also have a label, a title (the tooltip), a tone (blue, teal, green, purple, pink,
+// amber, red or gray), isCurrent, isFaded, and attributes for their element.
 globalThis.drawLanes = (() => {
   const GUTTER = 104;
   const MARGIN = 14;
@@ -67,7 +67,7 @@ globalThis.drawLanes = (() => {
       items);
   }
 
-  // Gives each span the first row below its parent in which neither its bar nor its label overlaps another.
+  // Gives each span the row below its parent and below all earlier spans that its bar or label would overlap.
   function pack(spans, x, width) {
     const rows = [];
     const rowOf = new Map();
@@ -78,8 +78,8 @@ globalThis.drawLanes = (() => {
       const room = label ? ruler.measureText(label).width + 2 * GAP : 0;
       const labelLeft = room <= right - left ? left : right + room <= width ? right : Math.max(GUTTER, left - room);
       const extent = {from: Math.min(left, labelLeft), to: Math.max(right, labelLeft + room)};
-      let row = (rowOf.get(span.parent) ?? -1) + 1;
-      while (rows[row]?.some(other => other.from < extent.to && extent.from < other.to)) row++;
+      const overlaps = other => other.from < extent.to && extent.from < other.to;
+      const row = 1 + Math.max(rowOf.get(span.parent) ?? -1, rows.findLastIndex(taken => taken.some(overlaps)));
       (rows[row] ??= []).push(extent);
       if (span.id != null) rowOf.set(span.id, row);
       return {span, row, left, right, label, labelLeft};

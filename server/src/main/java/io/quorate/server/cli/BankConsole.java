@@ -87,6 +87,11 @@ final class BankConsole implements DemoNodes.Console {
                     "POST /api/cancel-job",
                     "GET /api/events",
                     "GET /api/statements",
+                    "GET /api/history",
+                    "GET /api/slow-statements",
+                    "GET /api/hot-spots",
+                    "GET /api/traces",
+                    "GET /api/spans",
                     "GET /api/transactions" ->
                     forward(request);
             default -> Response.text(404, "not found");

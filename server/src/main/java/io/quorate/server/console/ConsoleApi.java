@@ -11,6 +11,8 @@ import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.internal.LoginLog;
 import io.quorate.sql.internal.LoginThrottle;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -125,8 +127,52 @@ public final class ConsoleApi implements Function<Request, Response> {
                                             sql.query(Queries.WAITS),
                                             "sessions",
                                             sql.query(Queries.TRANSACTIONS)));
+            case "GET /api/history" ->
+                    history(
+                            node,
+                            login,
+                            request,
+                            HistoryPages.CHART_STEPS,
+                            pages ->
+                                    pages.charts(
+                                            isMonitor ? node.sql().clusterEvents() : List.of()));
+            case "GET /api/slow-statements" ->
+                    history(
+                            node,
+                            login,
+                            request,
+                            HistoryPages.CHART_STEPS,
+                            HistoryPages::slowStatements);
+            case "GET /api/hot-spots" ->
+                    history(
+                            node,
+                            login,
+                            request,
+                            HistoryPages.HEAT_MAP_STEPS,
+                            HistoryPages::hotSpots);
+            case "GET /api/traces" -> traces(node, login, request, Queries.TRACES);
+            case "GET /api/spans" -> traces(node, login, request, Queries.SPANS);
             default -> Response.text(404, "not found");
         };
+    }
+
+    private static Response history(
+            NodeMonitor node,
+            Login login,
+            Request request,
+            int steps,
+            Function<HistoryPages, Object> read) {
+        Period period = Period.of(request.query(), Instant.now().getEpochSecond(), steps);
+        return period == null
+                ? Response.text(400, Period.USAGE)
+                : rows(node, login, request, sql -> read.apply(new HistoryPages(sql, period)));
+    }
+
+    private static Response traces(NodeMonitor node, Login login, Request request, String query) {
+        String id = request.query().getOrDefault("trace", "");
+        return id.matches("[0-9a-f]{0,32}")
+                ? rows(node, login, request, sql -> sql.query(query, id))
+                : Response.text(400, "a trace's id has 32 hexadecimal digits");
     }
 
     /// The HTTP port may be reachable where the SQL port is not, so a remote user needs a password.

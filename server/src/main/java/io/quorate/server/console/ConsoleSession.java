@@ -49,7 +49,7 @@ final class ConsoleSession implements AutoCloseable {
     /// The rows by column name.
     ///
     /// @param sql returns only text, integers, doubles and booleans
-    /// @param parameters of type text
+    /// @param parameters in their text form
     List<Map<String, @Nullable Object>> query(String sql, String... parameters) {
         List<@Nullable ByteSlice> bound = new ArrayList<>();
         for (String parameter : parameters) {
@@ -67,6 +67,15 @@ final class ConsoleSession implements AutoCloseable {
             session.sync();
             return rows;
         });
+    }
+
+    /// The distinct warnings of the queries so far, such as that a node did not answer.
+    List<String> takeWarnings() {
+        return session.takeNotices().stream()
+                .filter(notice -> notice.severity().equals("WARNING"))
+                .map(Session.Notice::message)
+                .distinct()
+                .toList();
     }
 
     @Override

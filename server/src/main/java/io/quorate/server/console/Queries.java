@@ -52,12 +52,31 @@ final class Queries {
                   WHERE NOT granted ORDER BY pid LIMIT 50) waiting
             """;
 
+    /// The newest traces, and the one whose id is `$1`.
+    static final String TRACES =
+            """
+            SELECT * FROM (
+            SELECT trace_id, date_part('epoch', started_at) AS time, node, user_name, database_name, query,
+                   duration_ms, spans, dropped_spans
+            FROM quorate_internal.traces
+            ORDER BY trace_id = $1 DESC, started_at DESC LIMIT 100
+            ) traces
+            ORDER BY time DESC
+            """;
+
+    static final String SPANS =
+            """
+            SELECT span_id, parent_id, depth, node, name, detail, start_ms, duration_ms
+            FROM quorate_internal.trace_spans
+            WHERE trace_id = $1
+            """;
+
     /// `$1` is the text to search for. A share is of all statements, not of those found.
     private static final String STATEMENTS =
             """
             SELECT * FROM (
             SELECT queryid::text AS id, pg_get_userbyid(userid)::text AS "user",
-                   datname::text AS database, query, plan, calls, errors, rows, plans,
+                   datname::text AS database, query, plan, calls, errors, rows, plans, keys_read, round_trips, lock_time,
                    total_exec_time AS total, mean_exec_time AS mean, min_exec_time AS min,
                    max_exec_time AS max, mean_plan_time AS planning,
                    total_exec_time / nullif(sum(total_exec_time) OVER (), 0) AS share

@@ -1,13 +1,18 @@
-// Navigation, login and refreshing. A page is {title, load, render, actions}: `load` fetches what `render` shows.
+// Navigation, login and refreshing. A page is {title, load, render, actions, refreshMillis}: `load` fetches what
+// `render` shows. The address is #PAGE or #PAGE/ARGUMENT, and `load` gets the argument.
 import {ApiError, get, post, setToken} from './api.js';
 import {h, patch} from './dom.js';
 import {button} from './parts.js';
 import bank from './bank.js';
 import events from './events.js';
+import history from './history.js';
+import hot from './hot.js';
 import jobs from './jobs.js';
 import overview from './overview.js';
 import regions from './regions.js';
+import slow from './slow.js';
 import statements from './statements.js';
+import traces from './traces.js';
 import transactions from './transactions.js';
 
 const [header, main, form] = ['header', 'main', 'login'].map(id => document.getElementById(id));
@@ -20,12 +25,12 @@ let typing = 0;
 let round = 0;
 
 const pages = () => ({
-  ...session?.demo && {bank}, ...session?.monitor && {overview, regions}, statements, transactions, jobs,
-  ...session?.monitor && {events},
+  ...session?.demo && {bank}, ...session?.monitor && {overview, regions}, history, statements, slow, hot, traces,
+  transactions, jobs, ...session?.monitor && {events},
 });
 
 function pageName() {
-  const name = location.hash.slice(1);
+  const [name] = location.hash.slice(1).split('/');
   return Object.hasOwn(pages(), name) ? name : Object.keys(pages())[0];
 }
 
@@ -48,7 +53,7 @@ function render() {
   ]);
 }
 
-// Once a second while the tab is visible, and less often if the page is slow to load. A cheap page is slow only
+// By default once a second while the tab is visible, and less often if the page is slow to load. A cheap page is slow only
 // when it waits for a failed node, and then it matters most.
 async function refresh() {
   clearTimeout(timer);
@@ -57,7 +62,7 @@ async function refresh() {
   try {
     session ??= await get('session');
     const name = pageName();
-    const data = await pages()[name].load();
+    const data = await pages()[name].load(location.hash.split('/')[1]);
     if (own !== round) return;
     shown.set(name, data);
     problem = null;
@@ -68,7 +73,8 @@ async function refresh() {
     problem = error.message;
   }
   render();
-  const pause = pages()[pageName()].isCheap ? 1000 : Math.min(3000, Math.max(1000, 10 * (performance.now() - began)));
+  const {isCheap, refreshMillis = 1000} = pages()[pageName()];
+  const pause = isCheap ? refreshMillis : Math.min(3 * refreshMillis, Math.max(refreshMillis, 10 * (performance.now() - began)));
   if (!document.hidden && !shown.get('bank')?.isOver) timer = setTimeout(refresh, pause);
 }
 
@@ -123,6 +129,10 @@ document.addEventListener('input', ({target}) => {
   typing = setTimeout(navigate, 200);
 });
 
-addEventListener('hashchange', navigate);
+addEventListener('hashchange', () => {
+  scrollTo(0, 0);
+  navigate();
+});
+addEventListener('periodchange', navigate);
 document.addEventListener('visibilitychange', () => document.hidden || navigate());
 navigate();

@@ -67,8 +67,8 @@ function leadership(id) {
   const {leaders, replicas} = cluster?.nodes.find(node => node.id === id) ?? {};
   if (leaders == null) return h('p.leaders.muted', cluster ? `Node ${cluster.node} does not hear from it` : 'Leaders unknown');
   return h('p.leaders', {title: 'Each region is a Raft group, and so is the timestamp oracle'},
-    Array.from({length: replicas}, (_, i) => h(`span.dot.${nodeColor(id)}${i < leaders ? '' : '.hollow'}`)),
-    h(leaders > 0 ? 'strong' : 'span.muted', `Leads ${leaders} of ${plural(replicas, 'Raft group')}`));
+    h(leaders > 0 ? 'strong' : 'span.muted', `Leads ${leaders} of ${plural(replicas, 'Raft group')}`), h('br'),
+    Array.from({length: replicas}, (_, i) => h(`span.dot.${nodeColor(id)}${i < leaders ? '' : '.hollow'}`)));
 }
 
 function nodeCard(bank, id) {
@@ -87,9 +87,10 @@ function nodeCard(bank, id) {
 }
 
 function render(bank) {
-  const bands = bank.outages.map(outage => ({from: outage.began, to: outage.recovered ?? Infinity}));
+  const now = bank.samples.at(-1)?.time ?? 0;
+  const bands = bank.outages.map(outage => ({from: outage.began, to: outage.recovered ?? now}));
   const since = bank.samples[0]?.time ?? 0;
-  const axis = {since, until: Math.max(since + 60, bank.samples.at(-1)?.time ?? 0), isElapsed: true, bands};
+  const axis = {since, until: Math.max(since + 60, now), isElapsed: true, bands};
   const during = outage => bank.samples.filter(({time}) => time > outage.began && time <= (outage.recovered ?? Infinity));
   const seconds = value => value == null ? '–' : `${value.toFixed(1)} s`;
   return [

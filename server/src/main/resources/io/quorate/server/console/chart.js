@@ -4,6 +4,10 @@ import {dateTime} from './parts.js';
 
 const HEIGHT = 170;
 const DAY_SECONDS = 86400;
+const TICK_SECONDS = [
+  ...[1, 60].flatMap(unit => [1, 2, 5, 10, 15, 30].map(count => count * unit)),
+  ...[1, 2, 3, 6, 12, 24, 48, 96, 168].map(hours => hours * 3600),
+];
 const DRAG_PIXELS_MIN = 5;
 const dark = matchMedia('(prefers-color-scheme: dark)');
 
@@ -68,11 +72,11 @@ customElements.define('time-chart', class extends HTMLElement {
     const {series, logarithmic, isElapsed, onSelect} = this.#model;
     const format = value => value == null ? '' : this.#model.format(value);
     const elapsed = seconds => `${seconds} s`;
-    const axis = {stroke: color('muted'), font: '11.5px Inter, system-ui, sans-serif', ticks: {show: false}};
+    const axis = {stroke: color('muted'), font: '11px Inter, system-ui, sans-serif', ticks: {show: false}};
     return {
       width: this.clientWidth,
       height: HEIGHT,
-      padding: [12, 20, 0, 0],
+      padding: [12, 26, 0, 0],
       cursor: {y: false, drag: {x: onSelect != null, setScale: false}},
       legend: {markers: {width: 0, fill: (_, index) => color(series[index - 1].tone)}},
       scales: {
@@ -80,7 +84,7 @@ customElements.define('time-chart', class extends HTMLElement {
         y: {distr: logarithmic ? 3 : 1, range: () => valueRange(this.#model)},
       },
       axes: [
-        {...axis, size: 24, space: 76, grid: {show: false},
+        {...axis, size: 24, space: 60, incrs: TICK_SECONDS, grid: {show: false},
           values: (_plot, times, _axis, _space, step) => times.map(time => isElapsed ? elapsed(time) : tick(time, step))},
         {...axis, size: 62, grid: {stroke: color('muted', 0.18), width: 1}, values: (_, values) => values.map(format),
           ...logarithmic && {splits: (_plot, _axis, low, high) => decades(low, high), filter: (_, values) => values}},

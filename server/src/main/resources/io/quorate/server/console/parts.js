@@ -21,6 +21,8 @@ export function duration(seconds) {
   return `${rounded.format(seconds / size)} ${unit}`;
 }
 
+export const millis = value => duration(value == null ? null : value / 1000);
+
 export function bytes(value) {
   if (value == null) return NONE;
   const power = Math.min(4, Math.floor(Math.log2(Math.max(1, value)) / 10));
@@ -29,6 +31,7 @@ export function bytes(value) {
 
 export const badge = (tone, text) => h(`span.badge.${tone}`, text);
 export const empty = text => h('p.empty', text);
+export const legend = items => h('span.row.legend', items.map(({label, tone}) => h('span', h(`span.dot.${tone}`), label)));
 export const nodeColor = id => `node-${id % 7}`;
 export const nodeName = id => h('span', h(`span.dot.${nodeColor(id)}`), `Node ${id}`);
 export const fact = (label, value) => h('div', h('div.note', label), h('div.figure', value));

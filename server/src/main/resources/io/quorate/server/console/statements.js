@@ -1,12 +1,11 @@
 import {get} from './api.js';
 import {h} from './dom.js';
-import {button, card, count, decimal, duration, empty, expander, fact, meter, table} from './parts.js';
+import {button, card, count, decimal, empty, expander, fact, meter, millis, table} from './parts.js';
 
 const expanded = expander();
 let order = 'total';
 let search = '';
 
-const millis = value => duration(value / 1000);
 const keyOf = row => JSON.stringify([row.user, row.database, row.id]);
 
 const sortable = (key, title, cell) =>
@@ -17,6 +16,7 @@ function detail(row) {
     h('div.facts',
       fact('User', row.user), fact('Database', row.database ?? '–'),
       fact('Fastest', millis(row.min)), fact('Rows per call', decimal(row.calls ? row.rows / row.calls : null)),
+      fact('Keys read', count(row.keys_read)), fact('Round trips', count(row.round_trips)), fact('Lock waits', millis(row.lock_time)),
       fact('Times planned', count(row.plans)), fact('Mean planning', millis(row.planning)),
       fact('Query id', row.id)),
     h('pre', row.query),

@@ -90,6 +90,22 @@ final class Browser implements AutoCloseable {
         post(find(xpath) + "/value", Map.of("text", text));
     }
 
+    /// Drags the mouse to the right from the middle of an element.
+    void drag(String xpath, int pixels) throws IOException, InterruptedException {
+        JsonNode element = post("/element", Map.of("using", "xpath", "value", xpath));
+        List<Map<String, Object>> steps =
+                List.of(
+                        Map.of("type", "pointerMove", "origin", element, "x", 0, "y", 0),
+                        Map.of("type", "pointerDown", "button", 0),
+                        Map.of("type", "pointerMove", "origin", element, "x", pixels, "y", 0),
+                        Map.of("type", "pointerUp", "button", 0));
+        post(
+                "/actions",
+                Map.of(
+                        "actions",
+                        List.of(Map.of("type", "pointer", "id", "mouse", "actions", steps))));
+    }
+
     /// Uncaught exceptions and violations of the content security policy since the last call.
     List<String> errors() throws IOException, InterruptedException {
         List<String> errors = new ArrayList<>();

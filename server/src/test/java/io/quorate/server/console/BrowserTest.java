@@ -110,6 +110,39 @@ final class BrowserTest {
     }
 
     @Test
+    void aTraceHasALaneForEachNode() throws Exception {
+        try (ServedCluster cluster = new ServedCluster(directory);
+                Connection sql = cluster.connect(0, "quorate", "");
+                Browser browser = new Browser()) {
+            run(
+                    sql,
+                    "CREATE TABLE accounts (id int PRIMARY KEY, balance int)",
+                    "INSERT INTO accounts VALUES (1, 1000), (2, 1000)",
+                    "ALTER TABLE accounts SPLIT AT (2)",
+                    "ALTER TABLE accounts SCATTER",
+                    "SET tracing = on",
+                    "BEGIN",
+                    "UPDATE accounts SET balance = balance - 100 WHERE id = 1",
+                    "UPDATE accounts \"" + MARKUP + "\" SET balance = balance + 100 WHERE id = 2",
+                    "COMMIT");
+            String traces = "http://127.0.0.1:" + cluster.port() + "/#traces";
+
+            browser.open(traces);
+            browser.find(
+                    "//*[@class='lanes'][count(*[starts-with(@class, 'lane ')]) > 1]/*[starts-with(@class, 'arrow')]");
+            assertShownAsText(browser, "trace");
+            browser.click("//button[starts-with(., 'List its')]");
+            browser.click("//button[.='prewrite']");
+            assertThat(browser.await("Show the whole trace")).contains("Detail", "raft");
+            assertShownAsText(browser, "trace-zoomed");
+
+            browser.open(traces + "/" + "0".repeat(32));
+            browser.await("This trace is no longer kept");
+            assertThat(browser.errors()).isEmpty();
+        }
+    }
+
+    @Test
     void theBankKeepsItsTotalThroughEachButton() throws Exception {
         PipedReader printed = new PipedReader(1 << 20);
         PrintWriter out = new PrintWriter(new PipedWriter(printed));

@@ -48,6 +48,11 @@ final class MonitoringTest {
                     "statements",
                     "transactions",
                     "jobs",
+                    "history",
+                    "slow-statements",
+                    "hot-spots",
+                    "traces",
+                    "spans",
                     "events");
 
     private ServedCluster cluster;
@@ -213,6 +218,42 @@ final class MonitoringTest {
                     .isNotEmpty()
                     .allMatch(JsonNode::isNull);
         }
+    }
+
+    @Test
+    void historyAndTracesShowARoleOnlyItsOwn() throws SQLException, IOException {
+        run(
+                first,
+                "CREATE ROLE cleo LOGIN PASSWORD 'cleo'",
+                "CREATE TABLE payroll (id int PRIMARY KEY)");
+        try (Connection owner = cluster.connect(1, "quorate", "secret");
+                Connection other = cluster.connect(2, "cleo", "cleo")) {
+            run(owner, "SET tracing = on", "INSERT INTO payroll VALUES (1)");
+            assertThatThrownBy(() -> run(owner, "SELECT 1 / (id - 1) FROM payroll"))
+                    .hasMessageContaining("by zero");
+            run(other, "SET tracing = on");
+            assertThatThrownBy(() -> run(other, "SELECT 1 / 0 AS of_cleo"))
+                    .hasMessageContaining("by zero");
+        }
+        String trace =
+                run(
+                                first,
+                                "SELECT trace_id FROM quorate_internal.traces WHERE query LIKE 'INSERT INTO payroll%'")
+                        .getFirst();
+        String cleo = logIn("cleo", "cleo");
+
+        for (String page : List.of("history", "slow-statements", "hot-spots", "traces", "spans")) {
+            String path = "/api/" + page + "?trace=" + trace;
+            assertThat(cluster.get(path, superuser).json().toString()).as(page).contains("payroll");
+            assertThat(cluster.get(path, cleo).json().toString())
+                    .as(page)
+                    .doesNotContain("payroll");
+        }
+        assertThat(cluster.get("/api/slow-statements", cleo).body()).contains("of_cleo", "22012");
+        assertThat(cluster.get("/api/history", cleo).json().get("events")).isEmpty();
+        assertThat(cluster.get("/api/history?seconds=x", cleo).status()).isEqualTo(400);
+        assertThat(cluster.get("/api/spans?trace=%00", cleo).status()).isEqualTo(400);
+        run(first, "DROP TABLE payroll");
     }
 
     @Test

@@ -1,0 +1,99 @@
+// Names the likely cause of a slow run from the largest part of its time, and gives the evidence in a sentence.
+import {millis, plural} from './parts.js';
+
+const SCANNED_KEYS_MIN = 1000;
+const KEYS_PER_ROW_MIN = 100;
+const QUICK_FAILURE_MILLIS = 100;
+
+// The parts of a run, which add up to its duration.
+export const PARTS = [
+  {key: 'plan_ms', label: 'planning', tone: 'tone-purple', cause: planning},
+  {key: 'timestamp_ms', label: 'timestamps', tone: 'tone-pink', cause: timestamps},
+  {key: 'lock_ms', label: 'locks', tone: 'tone-red', cause: locks},
+  {key: 'read_ms', label: 'reads', tone: 'tone-blue', cause: reads},
+  {key: 'commit_ms', label: 'commit', tone: 'tone-green', cause: commit},
+  {key: 'replication_ms', label: 'replication', tone: 'tone-teal', cause: replication},
+  {key: 'disk_ms', label: 'disk', tone: 'tone-amber', cause: disk},
+  {key: 'other_ms', label: 'other', tone: 'tone-gray', cause: execution},
+];
+
+// Returns {name, evidence, tone}. `runs` are all that are known of the period.
+export function causeOf(run, runs) {
+  if (run.sqlstate && run.duration_ms < QUICK_FAILURE_MILLIS) return {name: 'Error', tone: 'bad'};
+  const part = PARTS.reduce((largest, each) => run[each.key] > run[largest.key] ? each : largest);
+  return {tone: part.tone, ...part.cause(run, millis(run[part.key]), runs)};
+}
+
+export const readsTooMuch = (plan, keys, rows) =>
+  keys >= SCANNED_KEYS_MIN && keys >= KEYS_PER_ROW_MIN * rows && filteredScans(plan).length > 0;
+
+export function lockName({kind, relation, key}) {
+  if (kind === 'advisory') return 'an advisory lock';
+  if (kind === 'object') return 'a catalog lock';
+  if (kind === 'table') return relation ? `the table ${relation}` : 'a table';
+  return key ? `the row ${key}` : ['a row', relation].filter(Boolean).join(' of ');
+}
+
+// The tables that a plan reads whole in order to filter them.
+function filteredScans(plan) {
+  return (plan ?? '').split(/^\s*->/m).filter(node => node.includes('Filter: '))
+    .flatMap(node => node.match(/Seq Scan on (.+?)(  |$)/m)?.[1] ?? []);
+}
+
+// The first in a queue waits for the holder alone. If that took as long as this run's wait, the holder is to blame.
+// Otherwise the time went to the others in the queue.
+function locks(run, time, runs) {
+  if (!run.kind) return {name: 'Lock wait', evidence: `Waited ${time} for locks.`};
+  const waited = `Waited ${millis(run.wait_ms)} for ${lockName(run)}`;
+  if (run.kind === 'latch') return {name: 'Hot row', evidence: `${waited}, while other writes to it committed.`};
+  const isOneHolder = 2 * (run.holder_ms ?? Infinity) >= run.wait_ms && runs.some(first =>
+    first.queue_length === 0 && first.key === run.key && first.holder_pid === run.holder_pid && 2 * first.wait_ms >= run.wait_ms);
+  if (run.kind === 'row' && !isOneHolder) {
+    const others = run.queue_length > 0 ? `${run.queue_length + 1} transactions` : 'other transactions';
+    return {name: 'Hot row', evidence: `${waited}, behind ${others} that wanted it too.`};
+  }
+  const holder = run.holder_pid == null ? 'another transaction' : `session ${run.holder_pid}`;
+  const held = run.holder_ms == null ? '' : ` in a transaction of ${millis(run.holder_ms)}`;
+  return {name: 'Lock wait', evidence: `${waited}, which ${holder} held${held}.`};
+}
+
+function fullScan(run) {
+  return readsTooMuch(run.plan, run.keys_read, run.rows) && {
+    name: 'Full scan', tone: 'tone-blue',
+    evidence: `Read ${plural(run.keys_read, 'key')} for ${plural(run.rows, 'row')}. `
+      + `An index on ${filteredScans(run.plan).join(' or ')} may be missing.`,
+  };
+}
+
+function restarts(run) {
+  return run.restarts > 1 && {name: 'Restarts', tone: 'tone-red', evidence: `Restarted ${run.restarts} times: ${run.restart_reason}.`};
+}
+
+function reads(run, time) {
+  return fullScan(run) || restarts(run)
+    || {name: 'Reads', evidence: `Took ${time} to read ${plural(run.keys_read, 'key')}, with ${plural(run.round_trips, 'round trip')}.`};
+}
+
+function execution(run, time) {
+  return fullScan(run) || restarts(run) || {name: 'Execution', evidence: `Spent ${time} outside planning, locks, reads and the commit.`};
+}
+
+function planning(_, time) {
+  return {name: 'Planning', evidence: `Took ${time} to plan.`};
+}
+
+function timestamps(_, time) {
+  return {name: 'Timestamps', evidence: `Waited ${time} for the timestamp oracle.`};
+}
+
+function commit(run, time) {
+  return restarts(run) || {name: 'Commit', evidence: `Took ${time} to commit, not counting disks and replication.`};
+}
+
+function replication(_, time) {
+  return {name: 'Replication', evidence: `Waited ${time} for a majority of replicas. History shows their disks and the network.`};
+}
+
+function disk(run, time) {
+  return {name: 'Slow disk', evidence: `Waited ${time} for ${run.disk_node ? `the disk of node ${run.disk_node}` : 'a disk'} to sync the log.`};
+}
