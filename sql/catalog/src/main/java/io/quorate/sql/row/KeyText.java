@@ -10,6 +10,8 @@ import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.Typmods;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.Collection;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// Keys for people: `accounts/42` for a row, `accounts@accounts_name_idx/ann/…` for an index entry, and hexadecimal
 /// for what cannot be decoded. A hash bucket precedes the values: `events/#3/42`.
 public final class KeyText {
+    /// A wider `char(n)` is shown without its padding, which the key lacks and which can take megabytes.
+    private static final int PADDED_TYPMOD_MAX = 1_024;
+
     private final Map<ByteSlice, Owner> byPrefix = new HashMap<>();
     private final SessionFormat format;
 
@@ -104,7 +109,10 @@ public final class KeyText {
             return null;
         }
         try {
-            Object value = KeyParts.decode(type, order, bytes, in);
+            boolean isWide = type.kind() == TypeKind.BPCHAR && type.typmod() > PADDED_TYPMOD_MAX;
+            Object value =
+                    KeyParts.decode(
+                            isWide ? type.withTypmod(Typmods.NONE) : type, order, bytes, in);
             return value == null ? "NULL" : TypeText.encode(type, value, format);
         } catch (CorruptBytes | QuorateException noValue) {
             return null;

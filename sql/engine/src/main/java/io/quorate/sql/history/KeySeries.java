@@ -1,26 +1,17 @@
 package io.quorate.sql.history;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.metrics.KeyObserver;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.ddl.region.TableGroups;
-import io.quorate.sql.row.KeyText;
+import io.quorate.sql.monitor.RecordedKeys;
 import io.quorate.sql.row.Keys;
-import io.quorate.sql.type.SessionFormat;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Collects the sampled and the contended keys of tables, from any thread. Only the keys that are kept get their names looked up.
 ///
 /// The sums of a contended key are a weight, the waits, their microseconds, and the conflicts.
 final class KeySeries implements KeyObserver {
-    private static final Logger log = LoggerFactory.getLogger(KeySeries.class);
     private static final int KEY_BYTES_MAX = 128;
     private static final int KEY_CHARS_MAX = 160;
 
@@ -29,10 +20,10 @@ final class KeySeries implements KeyObserver {
 
     private final Tally sampled = new Tally(Series.KEY_RANGES, Series.KEY_RANGES.stepBytesMax());
     private final Tally contended = new Tally(Series.CONTENTION, Series.CONTENTION.stepBytesMax());
-    private final TableGroups tables;
+    private final RecordedKeys names;
 
     KeySeries(Supplier<@Nullable Catalog> catalogs) {
-        tables = new TableGroups(catalogs);
+        names = new RecordedKeys(catalogs);
     }
 
     @Override
@@ -62,28 +53,11 @@ final class KeySeries implements KeyObserver {
         contended.take().forEach(entry -> describe(entry, catalog, contention));
     }
 
-    /// Leaves out a key that is in no index of the catalog, such as a temporary table's.
     private void describe(Entry entry, Catalog catalog, Tally described) {
-        TableDescriptor table = tables.tableAtOrBefore(entry.key(), catalog);
-        if (table == null) {
-            return;
-        }
-        for (IndexDescriptor index : table.indexes()) {
-            if (Keys.ofIndex(table, index).contains(entry.key())) {
-                described.add(
-                        Place.describe(entry, catalog, table, index, textOf(entry.key(), table)));
-            }
-        }
-    }
-
-    /// Keys are cut short, or are the bounds of scans. A decoder that fails on one must not stop the node.
-    private static String textOf(ByteSlice key, TableDescriptor table) {
-        try {
-            return Entry.cut(
-                    new KeyText(List.of(table), SessionFormat.DEFAULT).of(key), KEY_CHARS_MAX);
-        } catch (RuntimeException | InvariantBroken failure) {
-            log.error("cannot print a key table={}", table.oid(), failure);
-            return table.name() + "/?";
+        RecordedKeys.Named key = names.name(entry.key(), catalog);
+        if (key != null) {
+            String text = Entry.cut(key.text(), KEY_CHARS_MAX);
+            described.add(Place.describe(entry, catalog, key.table(), key.index(), text));
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.sql.history;
 
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
+import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 record Place(String database, String schema, String table, @Nullable String index, String key) {
     private static final Codec<Place> CODEC = Codecs.of(Place.class);
 
-    /// Gives an entry its place as its detail, and the table's owner as its own.
+    /// Gives an entry its place as its detail, and the table's owner as its own. A key that the table's policies may hide
+    /// from that owner is left to the roles that read all statistics.
     static Entry describe(
             Entry entry,
             Catalog catalog,
@@ -30,9 +32,11 @@ record Place(String database, String schema, String table, @Nullable String inde
                         table.name(),
                         index == null ? null : index.name(),
                         key);
+        boolean isHidden =
+                !key.isEmpty() && table.rowSecurity().isEnabled() && table.rowSecurity().isForced();
         return new Entry(
                 entry.key(),
-                table.ownerIn(schema),
+                isHidden ? RoleDirectory.READ_ALL_STATS : table.ownerIn(schema),
                 Codecs.encode(CODEC, place),
                 entry.peak(),
                 entry.sums());

@@ -93,24 +93,36 @@ public final class NormalizedStatement {
     }
 
     /// The part of a text that may be recorded although it could not be prepared. After a misplaced quote, values look like names, so
-    /// of a syntax error only its statement up to the error remains.
+    /// of a syntax error only its statement up to the error remains, or up to an earlier name that touches a quote.
     static String safePartOf(String sql, QuorateException error) {
         String head = sql.substring(0, Math.min(sql.length(), SOURCE_CHARS_MAX));
-        if (error.code() == ErrorCode.SYNTAX_ERROR && error.position() > 0) {
-            head = head.substring(0, Math.min(head.length(), error.position() - 1));
-        }
+        boolean isMalformed = error.code() == ErrorCode.SYNTAX_ERROR && error.position() > 0;
         int start = 0;
+        int end = 0;
         Lexer lexer = new Lexer(head);
         try {
-            for (Token last = lexer.next(), next = lexer.next();
-                    next.kind() != TokenKind.END;
-                    last = next, next = lexer.next()) {
-                start = last.is(";") ? next.start() : start;
+            boolean isFirst = false;
+            for (Token token = lexer.next(); token.kind() != TokenKind.END; token = lexer.next()) {
+                if (isFirst && !token.is(";")) {
+                    start = token.start();
+                    end = start;
+                }
+                if (isMalformed
+                        && (token.position() >= error.position() || touchesQuote(token, head))) {
+                    break;
+                }
+                isFirst = token.is(";");
+                end = token.end();
             }
         } catch (QuorateException cutInsideToken) {
-            // Normalization stops at the same token.
+            // The tokens before it remain.
         }
-        return PasswordText.redacted(head.substring(start));
+        return PasswordText.redacted(head.substring(start, end));
+    }
+
+    private static boolean touchesQuote(Token token, String sql) {
+        return token.isLabel()
+                && (sql.startsWith("'", token.start() - 1) || sql.startsWith("'", token.end()));
     }
 
     /// The text itself, or its beginning if it is longer.

@@ -5,10 +5,11 @@ import io.quorate.common.env.Clock;
 import io.quorate.common.env.Network.Service;
 import io.quorate.sql.internal.trace.LockWait;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -36,6 +37,8 @@ final class RecentTransactions {
     record Question(boolean isForRow, long holder, long ageNanos) {}
 
     record Answer(Question question, LockWait.Holder holder) {}
+
+    private record Subject(TransactionNote note, boolean ofRows) {}
 
     RecentTransactions(Clock clock, StatementTable table) {
         this.clock = clock;
@@ -76,14 +79,22 @@ final class RecentTransactions {
                 byStart.put(start, note);
             }
         }
+        // A long queue asks thousands of questions, and most are about the same few holders.
+        Map<Long, NavigableMap<Long, TransactionNote>> bySession =
+                longestByAge(notes, questions, nowNanos);
+        Map<Subject, LockWait.@Nullable Holder> described = new HashMap<>();
         List<Answer> answers = new ArrayList<>();
         for (Question question : questions) {
             TransactionNote note =
                     question.isForRow()
                             ? byStart.get(question.holder())
-                            : longestOfSession(notes, question, nowNanos);
+                            : atAge(bySession.get(question.holder()), question.ageNanos());
             LockWait.Holder holder =
-                    note == null ? null : note.describe(table, question.isForRow(), nowNanos);
+                    note == null
+                            ? null
+                            : described.computeIfAbsent(
+                                    new Subject(note, question.isForRow()),
+                                    each -> each.note().describe(table, each.ofRows(), nowNanos));
             if (holder != null) {
                 answers.add(new Answer(question, holder));
             }
@@ -91,12 +102,43 @@ final class RecentTransactions {
         return answers;
     }
 
-    private static @Nullable TransactionNote longestOfSession(
-            List<TransactionNote> notes, Question question, long nowNanos) {
-        return notes.stream()
-                .filter(note -> note.ranSince(question.holder(), nowNanos - question.ageNanos()))
-                .max(Comparator.comparingLong(note -> note.nanos(nowNanos)))
-                .orElse(null);
+    /// For each session that is asked about, and by age: its longest transaction that has been over for no longer than that.
+    private static Map<Long, NavigableMap<Long, TransactionNote>> longestByAge(
+            List<TransactionNote> notes, List<Question> questions, long nowNanos) {
+        Map<Long, NavigableMap<Long, TransactionNote>> bySession = new TreeMap<>();
+        for (Question question : questions) {
+            if (!question.isForRow()) {
+                bySession.putIfAbsent(question.holder(), new TreeMap<>());
+            }
+        }
+        for (TransactionNote note : notes) {
+            Map<Long, TransactionNote> byAge = bySession.get((long) note.processId());
+            if (byAge != null) {
+                byAge.merge(
+                        note.ageNanos(nowNanos),
+                        note,
+                        (one, other) -> longer(one, other, nowNanos));
+            }
+        }
+        for (Map<Long, TransactionNote> byAge : bySession.values()) {
+            TransactionNote longest = null;
+            for (Map.Entry<Long, TransactionNote> entry : byAge.entrySet()) {
+                longest = longer(longest, entry.getValue(), nowNanos);
+                entry.setValue(longest);
+            }
+        }
+        return bySession;
+    }
+
+    private static TransactionNote longer(
+            @Nullable TransactionNote one, TransactionNote other, long nowNanos) {
+        return one != null && one.nanos(nowNanos) >= other.nanos(nowNanos) ? one : other;
+    }
+
+    private static @Nullable TransactionNote atAge(
+            @Nullable NavigableMap<Long, TransactionNote> byAge, long ageNanos) {
+        Map.Entry<Long, TransactionNote> entry = byAge == null ? null : byAge.floorEntry(ageNanos);
+        return entry == null ? null : entry.getValue();
     }
 
     /// Takes no lock, since every writing transaction passes here.

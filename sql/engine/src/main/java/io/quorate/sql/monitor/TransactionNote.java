@@ -80,8 +80,9 @@ final class TransactionNote {
         return isEnded;
     }
 
+    /// 0 if it began after the caller had read the clock.
     synchronized long nanos(long nowNanos) {
-        return (isEnded ? endedNanos : nowNanos) - beganNanos;
+        return Math.max(0, (isEnded ? endedNanos : nowNanos) - beganNanos);
     }
 
     private boolean hasStart(long start) {
@@ -97,11 +98,14 @@ final class TransactionNote {
         return Arrays.copyOf(starts, startCount);
     }
 
-    /// Whether it is a transaction of this session that had not ended at that time.
-    synchronized boolean ranSince(long processId, long sinceNanos) {
-        return origin != null
-                && origin.processId() == processId
-                && (!isEnded || endedNanos - sinceNanos >= 0);
+    /// 0 before its first statement.
+    synchronized int processId() {
+        return origin == null ? 0 : origin.processId();
+    }
+
+    /// For how long it has been over; 0 while it is open.
+    synchronized long ageNanos(long nowNanos) {
+        return isEnded ? nowNanos - endedNanos : 0;
     }
 
     /// Null if it has no statement.

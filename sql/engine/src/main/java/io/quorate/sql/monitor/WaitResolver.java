@@ -10,8 +10,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.internal.trace.LockWait;
 import io.quorate.sql.monitor.RecentTransactions.Answer;
 import io.quorate.sql.monitor.RecentTransactions.Question;
-import io.quorate.sql.row.KeyText;
-import io.quorate.sql.type.SessionFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,13 +34,12 @@ final class WaitResolver {
     private final Env env;
     private final Supplier<@Nullable Catalog> catalog;
     private final NodeLists<List<Question>, Answer> holders;
+    private final RecordedKeys keys;
 
     // Guarded by this.
     private List<Request> pending = new ArrayList<>();
     private int pendingWaits;
     private Promise<Boolean> lastBatch = Promise.completed(true);
-    private KeyText keys = new KeyText(List.of(), SessionFormat.DEFAULT);
-    private long keysVersion = -1;
 
     private record Request(
             List<Wait> waits, long beganNanos, Consumer<Function<Wait, LockWait>> receiver) {
@@ -59,6 +56,7 @@ final class WaitResolver {
             RecentTransactions own) {
         this.env = env;
         this.catalog = catalog;
+        keys = new RecordedKeys(catalog);
         holders = new NodeLists<>(env, nodes, RecentTransactions.SERVICE, CALL_NANOS, own::answer);
     }
 
@@ -140,9 +138,9 @@ final class WaitResolver {
             key = new String(wait.key().toByteArray(), StandardCharsets.UTF_8);
             processId = (int) wait.holder();
         } else if (current != null) {
-            KeyText names = keysOf(current);
-            table = names.tableOf(wait.key());
-            key = table == null ? "" : names.of(wait.key());
+            RecordedKeys.Named named = keys.name(wait.key(), current);
+            table = named == null ? null : named.table();
+            key = named == null ? "" : named.text();
         }
         return new LockWait(
                 wait.kind(),
@@ -153,13 +151,5 @@ final class WaitResolver {
                 wait.queueLength(),
                 processId,
                 holder);
-    }
-
-    private synchronized KeyText keysOf(Catalog current) {
-        if (keysVersion != current.version()) {
-            keys = new KeyText(current.tables(), SessionFormat.DEFAULT);
-            keysVersion = current.version();
-        }
-        return keys;
     }
 }
