@@ -1,5 +1,6 @@
 package io.quorate.tso;
 
+import io.quorate.common.broadcast.SharedRounds;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
@@ -9,7 +10,6 @@ import io.quorate.common.trace.Step;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.tso.batch.SharedRounds;
 import io.quorate.tso.batch.SpareTimestamps;
 import io.quorate.tso.internal.OracleContact;
 import io.quorate.tso.oracle.LeaseGrace;

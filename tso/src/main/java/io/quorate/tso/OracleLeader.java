@@ -1,5 +1,6 @@
 package io.quorate.tso;
 
+import io.quorate.common.broadcast.SharedRounds;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
@@ -11,7 +12,6 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.batch.SharedRounds;
 import io.quorate.tso.clock.PeerClocks;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.meta.MetaCommand;

@@ -1,4 +1,4 @@
-/// Calls to many nodes at once.
+/// Calls to many nodes at once, and rounds of calls that many callers share.
 @NullMarked
 package io.quorate.common.broadcast;
 

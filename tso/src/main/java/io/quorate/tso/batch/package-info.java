@@ -1,4 +1,4 @@
-/// Sharing one round of work among all who asked for it before it began.
+/// Timestamps that are drawn in batches.
 @NullMarked
 package io.quorate.tso.batch;
 

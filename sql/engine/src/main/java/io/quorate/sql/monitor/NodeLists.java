@@ -1,6 +1,7 @@
 package io.quorate.sql.monitor;
 
 import io.quorate.common.broadcast.Broadcast;
+import io.quorate.common.broadcast.SharedRounds;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.Service;
@@ -30,12 +31,24 @@ final class NodeLists<Q, T> {
         env.network().serve(service, (_, question) -> own.apply(question));
     }
 
+    /// Asks once for all statements that wait at the same time. A list can take megabytes, so a copy for each could fill the heap.
+    Supplier<Stream<T>> shared(Q question) {
+        SharedRounds<List<T>> rounds =
+                new SharedRounds<>(env, Integer.MAX_VALUE, _ -> ask(question).toList());
+        return () -> {
+            SharedRounds.Share<List<T>> share = rounds.join();
+            if (share == null) {
+                throw Cancellation.error();
+            }
+            return share.result().stream();
+        };
+    }
+
     Stream<T> ask(Q question) {
         Map<NodeId, List<T>> lists =
                 broadcast.ask(
                         ClusterFeature.TRACES.isActive(env) ? nodes.get() : List.of(env.node()),
                         question);
-        Cancellation.check();
         return lists.values().stream().flatMap(List::stream);
     }
 }

@@ -52,9 +52,9 @@ public final class StatementRecords {
     /// Guarded by this.
     private final Map<ErrorKey, ErrorCount> errors = new LruMap<>(ERROR_COUNTS_MAX);
 
-    private final NodeLists<Boolean, SlowStatement> allStatements;
-    private final NodeLists<Boolean, ErrorCount> allErrors;
-    private final NodeLists<Boolean, TransactionTrace> allTraces;
+    private final Supplier<Stream<SlowStatement>> allStatements;
+    private final Supplier<Stream<ErrorCount>> allErrors;
+    private final Supplier<Stream<TransactionTrace>> allTraces;
 
     /// How often a statement has failed with one SQLSTATE.
     ///
@@ -82,34 +82,36 @@ public final class StatementRecords {
 
     /// @param awaitPending waits briefly for the records whose lock holders are being looked up
     StatementRecords(Env env, Supplier<List<NodeId>> nodes, Runnable awaitPending) {
-        allErrors = new NodeLists<>(env, nodes, ERRORS, CALL_NANOS, _ -> ownErrors());
+        allErrors = new NodeLists<>(env, nodes, ERRORS, CALL_NANOS, _ -> ownErrors()).shared(true);
         allStatements =
                 new NodeLists<>(
-                        env,
-                        nodes,
-                        STATEMENTS,
-                        CALL_NANOS,
-                        _ -> {
-                            awaitPending.run();
-                            return Stream.concat(slow.all().stream(), failed.all().stream())
-                                    .toList();
-                        });
+                                env,
+                                nodes,
+                                STATEMENTS,
+                                CALL_NANOS,
+                                _ -> {
+                                    awaitPending.run();
+                                    return Stream.concat(slow.all().stream(), failed.all().stream())
+                                            .toList();
+                                })
+                        .shared(true);
         allTraces =
                 new NodeLists<>(
-                        env,
-                        nodes,
-                        TRACES,
-                        CALL_NANOS,
-                        _ -> {
-                            awaitPending.run();
-                            return traces.all();
-                        });
+                                env,
+                                nodes,
+                                TRACES,
+                                CALL_NANOS,
+                                _ -> {
+                                    awaitPending.run();
+                                    return traces.all();
+                                })
+                        .shared(true);
     }
 
     /// Newest first, of the nodes that answer, as are the next two.
     public List<SlowStatement> statements() {
         return allStatements
-                .ask(true)
+                .get()
                 .sorted(Comparator.comparingLong(SlowStatement::id).reversed())
                 .toList();
     }
@@ -117,7 +119,7 @@ public final class StatementRecords {
     public List<ErrorCount> errors() {
         Map<ErrorKey, ErrorCount> sums = new LinkedHashMap<>();
         allErrors
-                .ask(true)
+                .get()
                 .sorted(Comparator.comparingLong(ErrorCount::lastMillis).reversed())
                 .forEach(each -> sums.merge(each.key(), each, ErrorCount::plus));
         return List.copyOf(sums.values());
@@ -125,7 +127,7 @@ public final class StatementRecords {
 
     public List<TransactionTrace> traces() {
         return allTraces
-                .ask(true)
+                .get()
                 .sorted(Comparator.comparingLong(TransactionTrace::startMillis).reversed())
                 .toList();
     }

@@ -222,6 +222,21 @@ final class SlowStatementsTest {
                 .isEqualTo("500");
     }
 
+    @Test
+    void concurrentReadersShareTheListsOfOtherNodes() {
+        String count = "SELECT count(*) FROM slow_statements WHERE query = 'TABLE shared'";
+        connect(3).query("TABLE shared");
+        List<Connection> readers = IntStream.range(0, 30).mapToObj(_ -> connect(1)).toList();
+        long before = scenario.metric(1, "quorate_network_calls_total");
+
+        readers.stream()
+                .map(each -> each.start(count))
+                .toList()
+                .forEach(each -> assertThat(scenario.promptly(each)).isEqualTo("1"));
+
+        assertThat(scenario.metric(1, "quorate_network_calls_total") - before).isBetween(2L, 29L);
+    }
+
     private Connection writeWithSlowDisks(int... nodes) {
         Connection client = connect(2);
         DiskSpeed usual = scenario.machine(1).diskSpeed();

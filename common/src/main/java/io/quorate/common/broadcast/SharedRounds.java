@@ -1,4 +1,4 @@
-package io.quorate.tso.batch;
+package io.quorate.common.broadcast;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
