@@ -113,7 +113,9 @@ public final class KeyText {
             Object value =
                     KeyParts.decode(
                             isWide ? type.withTypmod(Typmods.NONE) : type, order, bytes, in);
-            return value == null ? "NULL" : TypeText.encode(type, value, format);
+            String text = value == null ? "NULL" : TypeText.encode(type, value, format);
+            // The border just after a string decodes with a zero byte, which no text may have.
+            return text.indexOf(0) < 0 ? text : null;
         } catch (CorruptBytes | QuorateException noValue) {
             return null;
         }

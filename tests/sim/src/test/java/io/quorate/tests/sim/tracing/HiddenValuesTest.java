@@ -71,6 +71,17 @@ final class HiddenValuesTest {
                 .isEqualTo("wide/a");
     }
 
+    @Test
+    void theBoundOfAScanGivesNoTextWithAZeroByte() {
+        operator.run("CREATE TABLE words (k text PRIMARY KEY)");
+        operator.run("SELECT * FROM words WHERE k > 'a'");
+        scenario.world.runFor(Duration.ofSeconds(2));
+
+        assertThat(operator.query("SELECT last_key FROM quorate_key_range" + ALWAYS))
+                .contains("words/")
+                .doesNotContain("\0");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
