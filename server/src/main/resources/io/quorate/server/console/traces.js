@@ -106,6 +106,7 @@ function render({traces, trace, wanted, spans}) {
 // Zooming also puts the trace into the address, so that a newer one does not replace it.
 function zoom(key) {
   zoomed = key;
+  scrollTo(0, 0);
   if (key) history.replaceState(null, '', `#traces/${key.split(' ')[0]}`);
 }
 
