@@ -44,8 +44,11 @@ function filteredScans(plan) {
 // Otherwise the time went to the others in the queue.
 function locks(run, time, runs) {
   if (!run.kind) return {name: 'Lock wait', evidence: `Waited ${time} for locks.`};
-  const waited = `Waited ${millis(run.wait_ms)} for ${lockName(run)}`;
-  if (run.kind === 'latch') return {name: 'Hot row', evidence: `${waited}, while other writes to it committed.`};
+  const lead = run.wait_ms < 0.9 * run.lock_ms ? `Waited ${time} for locks, of that` : 'Waited';
+  const waited = `${lead} ${millis(run.wait_ms)} for ${lockName(run)}`;
+  if (run.kind === 'latch') {
+    return {name: run.queue_length > 0 ? 'Hot row' : 'Lock wait', evidence: `${waited}, while earlier writes to it were replicated.`};
+  }
   const isOneHolder = 2 * (run.holder_ms ?? Infinity) >= run.wait_ms && runs.some(first =>
     first.queue_length === 0 && first.key === run.key && first.holder_pid === run.holder_pid && 2 * first.wait_ms >= run.wait_ms);
   if (run.kind === 'row' && !isOneHolder) {

@@ -14,11 +14,11 @@ const CHARTS = [
   {key: 'statement_p99_ms', title: 'Statement latency', note: 'p99, logarithmic', format: millis, logarithmic: true},
   {key: 'errors', title: 'Failed statements', note: 'per second', format: decimal},
   {key: 'lock_wait_ms', title: 'Lock waits', note: 'time waited per second', format: millis},
-  {key: 'commit_p99_ms', title: 'Commit latency', note: 'p99', format: millis},
+  {key: 'commit_p99_ms', title: 'Commit latency', note: 'p99, with its lock waits', format: millis},
   {key: 'fsync_p99_ms', title: 'Disk sync', note: 'p99', format: millis},
   {key: 'conflicts', title: 'Write conflicts', note: 'per second', format: decimal},
   {key: 'round_trip_ms', title: 'Network', note: 'round trip to a majority', format: millis},
-  {key: 'cpu_percent', title: 'CPU', note: 'percent', format: count, topMin: 100},
+  {key: 'cpu_percent', title: 'CPU', note: 'of the process, in percent', format: count, topMin: 100},
   {key: 'connections', title: 'Connections', format: decimal},
   {key: 'memory_bytes', title: 'Memory', note: 'of queries and transactions', format: bytes},
   {key: 'disk_free_bytes', title: 'Free disk', format: bytes},
@@ -68,7 +68,7 @@ function render({period, metrics, statements, events}) {
     .map(event => ({...MARKS[event.kind] ?? WARNING, time: event.wallMillis / 1000, title: event.message}));
   return [
     metrics.length > 0 && charts(period, metrics, marks),
-    card('Statements of this period', 'Those that took the most time. Select one for its plan.',
+    card('Statements of this period', 'Those that took the most time, with planning. Select one for its plan.',
       statements.length === 0 ? empty('No statement ran in this period.') : statementsTable(statements)),
     marks.length > 0 && card('Marked events', marks.length > EVENTS_MAX && `The latest ${EVENTS_MAX} of ${marks.length}`, table([
       {title: 'Time', cell: mark => dateTime(mark.time)},
