@@ -85,7 +85,8 @@ public record CopyOptions(
                 case "force_null" -> forceNull = names(option);
                 case "force_not_null" -> forceNotNull = names(option);
                 case "default", "log_verbosity", "on_error", "reject_limit" ->
-                        throw unsupportedOption(option, "");
+                        throw unsupported("COPY option \"" + option.name() + "\" is not supported")
+                                .withPosition(option.position());
                 default ->
                         throw new QuorateException(
                                         ErrorCode.SYNTAX_ERROR,
@@ -169,15 +170,7 @@ public record CopyOptions(
         if (option.value() instanceof Value.Items items) {
             return items.items();
         }
-        if (option.value() instanceof Value.Star) {
-            throw unsupportedOption(option, " with *");
-        }
         throw invalid("argument to option \"" + option.name() + "\" must be a list of column names")
-                .withPosition(option.position());
-    }
-
-    private static QuorateException unsupportedOption(Option option, String form) {
-        return unsupported("COPY option \"" + option.name() + "\"" + form + " is not supported")
                 .withPosition(option.position());
     }
 
