@@ -2,7 +2,7 @@
 # Queries over a million rows, and their load: Quorate with three nodes and PostgreSQL with two synchronous standbys,
 # in turn, in one run. Their answers are compared.
 #
-#   bench/analytics.sh               the whole table, 3 rounds: about 4 minutes
+#   bench/analytics.sh               the whole table, 3 rounds
 #   MEASURES="group join" bench/analytics.sh
 #
 # Name the load last: the work that it leaves behind slows queries for several seconds.

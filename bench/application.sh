@@ -3,7 +3,7 @@
 # synchronous standbys. Prints Markdown, with progress on stderr, and fails if the two answer differently.
 # The resting system is paused with SIGSTOP, also one at NODE_PORTS or PG_PORTS.
 #
-#   bench/application.sh          measures; about five minutes
+#   bench/application.sh          measures
 #   bench/application.sh load     only loads the tables, into the servers at NODE_PORTS and PG_PORTS
 #   bench/application.sh print    prints statements of each kind, with literals
 #

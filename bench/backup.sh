@@ -2,7 +2,7 @@
 # Backs up a table of 10 million rows from three nodes, and restores it into three new ones. Prints the wall and CPU
 # seconds of each command and the CPU seconds of the nodes, and compares the rows.
 #
-#   bench/backup.sh                  about 2 minutes, most of it loading
+#   bench/backup.sh                  10 million rows in one process
 #   ROWS=2000000 TOPOLOGY=three bench/backup.sh
 #
 # Needs Linux, psql, python3, and Maven for the build.

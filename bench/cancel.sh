@@ -2,7 +2,7 @@
 # How long does a cancel take, of joins, sorts, changes of a million rows and of waits, at any moment of their run?
 # And how long do it and a read by key take beside six large queries?
 #
-#   bench/cancel.sh                  18 statements, 20 cancels each: about 11 minutes
+#   bench/cancel.sh                  18 statements, 20 cancels each
 #   bench/cancel.sh sort waiting     those with one of these words in their names
 #
 # Needs psql, python3, and Maven for the build. Prints two Markdown tables.

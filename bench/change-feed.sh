@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # What a consumed replication slot costs pgbench's tpcb-like, and how soon a change reaches the consumer.
 #
-#   bench/change-feed.sh             about 4 minutes
+#   bench/change-feed.sh
 #
 # Each round runs pgbench once without a slot and once with a slot of all tables, in alternating order, after a warm-up of the
 # same kind. The consumer is bench/change-feed.py on another node. It must get every transaction that pgbench counts. A change's

@@ -2,7 +2,7 @@
 # The longest pause and the errors that clients of the surviving nodes see when the leading node is killed, and when it
 # is drained and stopped. Alternates with PostgreSQL under Patroni. docs/internals/benchmarks.md has the method.
 #
-#   bench/failover.sh                2 rounds: about four minutes
+#   bench/failover.sh                2 rounds
 #   PATRONI=0 bench/failover.sh      Quorate alone
 #   ROUNDS=5 FAULTS=drain WARMUP=30 QUORATE=COMMAND LOGS=DIR bench/failover.sh
 #

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # How long does a writer wait during CREATE INDEX CONCURRENTLY on a million rows?
 #
-#   bench/index-build.sh             about a minute
+#   bench/index-build.sh
 #   ROWS=100000 RATE=50 bench/index-build.sh
 #
 # Four pgbench clients update the indexed column and insert rows, RATE transactions a second in all.

@@ -2,7 +2,7 @@
 # Standard OLTP workloads on Quorate, in one process and in three, each alternating with PostgreSQL with two
 # synchronous standbys. Prints Markdown, with progress on stderr, and fails if a statement or a check of the data does.
 #
-#   bench/oltp.sh          measures; over an hour by default
+#   bench/oltp.sh          measures all topologies, which takes long
 #   bench/oltp.sh serve    starts the servers of the first topology, prints their ports, and waits for Ctrl-C
 #
 # TOPOLOGIES, by default all:

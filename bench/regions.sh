@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # What many regions cost: point reads on 10 and on 10,000 regions, alternating. Nodes run in one process.
 #
-#   bench/regions.sh                about 7 minutes
+#   bench/regions.sh                with new clusters
 #   DATA=folder bench/regions.sh    keeps the two clusters there, and reuses them
 #
 # Needs Debian's postgresql-15 (with pgbench), python3 and Maven for the first build.

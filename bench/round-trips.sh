@@ -3,8 +3,8 @@
 # through a proxy that delays every byte; clients connect directly. The time that the delay adds to an operation, divided
 # by the delay, is its number of sequential round trips. Prints Markdown tables, and fails if a budget is missed.
 #
-#   bench/round-trips.sh                                                    everything: about half an hour
-#   DRIVERS=jdbc MODES=pessimistic PLACEMENTS=far bench/round-trips.sh      about a minute
+#   bench/round-trips.sh                                                    everything
+#   DRIVERS=jdbc MODES=pessimistic PLACEMENTS=far bench/round-trips.sh      a short run
 #
 # These list what to measure, by default all:
 #   DRIVERS       jdbc jdbc-short jdbc-long    pgjdbc's prepared statements and executeBatch, with setInt, setShort or setLong

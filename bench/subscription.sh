@@ -2,7 +2,7 @@
 # A subscription to PostgreSQL: its initial copy against Quorate's own bulk load, and its rate against what PostgreSQL commits
 # under pgbench's tpcb-like.
 #
-#   bench/subscription.sh             under 3 minutes
+#   bench/subscription.sh
 #
 # Both loads fill pgbench_accounts, in turns, and the first round is a warm-up. The copy's time runs from CREATE SUBSCRIPTION, and
 # includes PostgreSQL's work; the bulk load reads a file. Then pgbench runs beside the subscription, and once more while that is

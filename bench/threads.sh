@@ -2,7 +2,7 @@
 # Whether one thread limits a large node: three processes that each see 16 processors, and 64 regions that are read and
 # written through all of them. Prints each node's busiest threads, and fails if one has over 15 % of its node's CPU time.
 #
-#   bench/threads.sh             about 2 minutes
+#   bench/threads.sh             scatters the leaders
 #   SCATTER=no bench/threads.sh  leaves the leaders on one node
 #
 # Needs Linux, Debian's postgresql-15 (with pgbench), python3 and Maven for the first build.

@@ -2,7 +2,7 @@
 # The 22 queries of TPC-H: Quorate with three nodes and PostgreSQL with two synchronous standbys, in turn, in
 # one run. Compares the answers, and how far the planners' row counts are from the real ones.
 #
-#   bench/tpch.sh                    scale 0.1, 3 rounds: about 5 minutes
+#   bench/tpch.sh                    scale 0.1, 3 rounds
 #   SCALE=1 ROUNDS=1 QUERIES="01 06" bench/tpch.sh
 #
 # Needs Debian's postgresql-15, python3, and Maven for the build. Prints a Markdown table.
