@@ -43,14 +43,22 @@ import picocli.CommandLine.Command;
         },
         synopsisSubcommandLabel = "COMMAND")
 public final class QuorateCommand {
+    /// The variable or system property that `logback.xml` reads when the first logger is created.
+    private static final String LOG_LEVEL = "QUORATE_LOG";
+
     private QuorateCommand() {}
 
     public static void main(String[] arguments) {
+        String command = arguments.length > 0 ? arguments[0] : "";
+        if (command.matches("migrate|standby") && System.getenv(LOG_LEVEL) == null) {
+            // Warnings of the scratch node would be taken for those of the user's cluster.
+            System.getProperties().putIfAbsent(LOG_LEVEL, "error");
+        }
         Turns.provideCarriers();
         // The JVM's defaults, 30 s and 10 s, would hide a restarted peer's new address.
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
-        if (arguments.length > 0 && arguments[0].matches("start|node")) {
+        if (command.matches("start|node")) {
             Running.exitNormallyOnSignals();
         }
         System.exit(commandLine().execute(arguments));
