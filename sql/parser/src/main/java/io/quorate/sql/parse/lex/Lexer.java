@@ -4,8 +4,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Cuts SQL text into tokens by PostgreSQL's lexical rules (chapter 4.1 of its manual): operators
 /// are maximal runs of operator characters with a special rule about a last `+` or `-`, comments
@@ -14,10 +12,6 @@ import java.util.regex.Pattern;
 /// Tokens are made one at a time, so that a syntax error is reported before a broken literal that
 /// stands behind it.
 public final class Lexer implements LexicalErrors {
-    /// The forms that PostgreSQL 16 added.
-    private static final Pattern NEWER_NUMBER =
-            Pattern.compile("(?i)(0x_?[0-9a-f]|0o_?[0-7]|0b_?[01]|[0-9.]++_[0-9])\\w*+");
-
     /// PostgreSQL's NAMEDATALEN - 1.
     public static final int NAME_BYTES_MAX = 63;
 
@@ -261,9 +255,6 @@ public final class Lexer implements LexicalErrors {
                 skipDigits();
             }
         }
-        if (isNamePart(peek(0))) {
-            refuseNewerNumber(start);
-        }
         refuseJunk(start, "trailing junk after numeric literal");
         String text = source.substring(start, at);
         boolean small = integer && Token.fitsInt(text);
@@ -283,17 +274,6 @@ public final class Lexer implements LexicalErrors {
             end++;
         }
         throw error(ErrorCode.SYNTAX_ERROR, message, start, end);
-    }
-
-    private void refuseNewerNumber(int start) {
-        Matcher number = NEWER_NUMBER.matcher(source).region(start, length);
-        if (number.lookingAt()) {
-            throw error(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "numbers with a base prefix or underscores are not supported",
-                    start,
-                    number.end());
-        }
     }
 
     private Token dollar(int start) {
