@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.constraint;
 
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Distinct;
@@ -9,8 +10,11 @@ import io.quorate.sql.exec.constraint.ConstraintChecks.Referring;
 import io.quorate.sql.plan.PlanNode.ChangedTable;
 import io.quorate.sql.plan.TableKeys;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Carries pending checks of foreign keys over to a changed schema that still has their constraints. A check's own table
@@ -24,9 +28,10 @@ public final class CheckReplanner {
     private final Schema schema;
     private final Planning planning;
 
-    // Both are looked up by key only.
+    // These are looked up by key only.
     private final Map<Long, ChangedTable> planned = new HashMap<>();
     private final IdentityHashMap<TableDescriptor, Boolean> outdated = new IdentityHashMap<>();
+    private final IdentityHashMap<ChangedTable, Set<Long>> detached = new IdentityHashMap<>();
 
     public CheckReplanner(Schema schema, Planning planning) {
         this.schema = schema;
@@ -41,7 +46,8 @@ public final class CheckReplanner {
             case Gone each ->
                     isOutdated(each.dependent().table().rows().table())
                             || each.dependent().table().keys().tables().stream()
-                                    .anyMatch(this::isOutdated);
+                                    .anyMatch(this::isOutdated)
+                            || !detachedKeys(each).isEmpty();
             case Distinct _ -> false;
         };
     }
@@ -68,11 +74,55 @@ public final class CheckReplanner {
             case Gone each ->
                     new Gone(
                             table,
-                            dependent(table, each.constraintOid()),
+                            dependent(table, rootOf(each.constraintOid())),
                             moved(each.oldRow(), before, after),
                             each.newRow() == null ? null : moved(each.newRow(), before, after));
             case Distinct each -> each;
         };
+    }
+
+    /// The same check for the referring partitions that have been detached, which [#current] no longer searches.
+    List<Gone> ofDetached(Gone check) {
+        Set<Long> keys = detachedKeys(check);
+        if (keys.isEmpty()) {
+            return List.of();
+        }
+        Gone current = (Gone) current(check);
+        return current.table().keys().dependents().stream()
+                .filter(each -> keys.contains(each.key().oid()))
+                .filter(each -> each.index().oid() == current.dependent().index().oid())
+                .map(each -> new Gone(current.table(), each, current.oldRow(), current.newRow()))
+                .filter(each -> each.deferral() == current.deferral())
+                .toList();
+    }
+
+    /// The oids of the foreign keys that now cover the partitions which have left the referring table.
+    private Set<Long> detachedKeys(Gone check) {
+        ChangedTable referring = check.dependent().table();
+        return referring.rows().table().hasPartitionKey()
+                ? detached.computeIfAbsent(referring, this::findDetachedKeys)
+                : Set.of();
+    }
+
+    private Set<Long> findDetachedKeys(ChangedTable referring) {
+        long root = referring.rows().table().oid();
+        Set<Long> keys = new HashSet<>();
+        for (TableDescriptor before : referring.keys().tables()) {
+            TableDescriptor after = schema.table(before.oid());
+            if (after != null
+                    && Hierarchy.lineage(after, schema).stream()
+                            .noneMatch(each -> each.oid() == root)) {
+                before.foreignKeys().forEach(key -> keys.add(rootOf(key.oid())));
+            }
+        }
+        return keys;
+    }
+
+    /// A partition's copy of a foreign key is checked through the topmost key that it derives from.
+    private long rootOf(long key) {
+        TableDescriptor table = schema.tableWithPart(key);
+        long origin = table == null ? 0 : table.inheritance().originOf(key);
+        return origin == 0 ? key : rootOf(origin);
     }
 
     static TableKeys.Reference reference(ChangedTable table, long constraint) {

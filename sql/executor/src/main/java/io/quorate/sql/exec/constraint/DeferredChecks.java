@@ -238,9 +238,25 @@ public final class DeferredChecks {
         CheckReplanner replanner = new CheckReplanner(changed.get(), planning);
         if (pending.stream()
                 .anyMatch(event -> event instanceof Pending check && replanner.isOutdated(check))) {
-            replace(new ArrayList<>(pending));
+            List<Event> before = pending;
+            replace(new ArrayList<>(before));
             pending.replaceAll(
                     event -> event instanceof Pending check ? replanner.current(check) : event);
+            addForDetached(before, replanner);
+        }
+    }
+
+    /// Adds each check once, so that detaching and attaching in turn does not double the queue.
+    private void addForDetached(List<Event> events, CheckReplanner replanner) {
+        Set<RowConstraint> added = new HashSet<>();
+        for (Event event : events) {
+            if (event instanceof ConstraintChecks.Gone gone) {
+                for (ConstraintChecks.Gone check : replanner.ofDetached(gone)) {
+                    if (added.add(new RowConstraint(check.key(), check.constraintOid()))) {
+                        add(check);
+                    }
+                }
+            }
         }
     }
 
