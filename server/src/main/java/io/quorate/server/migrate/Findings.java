@@ -33,7 +33,7 @@ final class Findings {
 
     void add(Kind kind, String message, String object) {
         if (kind == Kind.REFUSED) {
-            refusals.put(object + ": " + message, Dump.subject(object));
+            noteRefusal(message, object);
         }
         found.computeIfAbsent(kind, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(message, _ -> new LinkedHashSet<>())
@@ -42,11 +42,18 @@ final class Findings {
 
     /// Records a failure, or throws it if it says nothing about the object.
     void add(Kind kind, SQLException failure, String object) throws SQLException {
-        String sqlState = failure.getSQLState();
+        add(kind, reasonOf(failure), object);
+    }
+
+    private void noteRefusal(String message, String object) {
+        refusals.put(object + ": " + message, Dump.subject(object));
+    }
+
+    private static String reasonOf(SQLException failure) throws SQLException {
         if (!SqlClient.isAboutStatement(failure)) {
             throw failure;
         }
-        add(kind, SqlClient.messageOf(failure) + " (" + sqlState + ")", object);
+        return SqlClient.messageOf(failure) + " (" + failure.getSQLState() + ")";
     }
 
     /// Runs a statement, records its notices or its error, and tells whether it succeeded.
@@ -58,12 +65,14 @@ final class Findings {
                     .forEach(notice -> add(Kind.NOTE, notice, Dump.summary(dumped)));
             return true;
         } catch (SQLException failure) {
-            add(Kind.REFUSED, failure, Dump.summary(dumped));
+            String reason = reasonOf(failure);
+            String object = Dump.summary(dumped);
             if (restrictions.noteRefused(dumped, failure, client)) {
-                add(
-                        Kind.ACCESS,
-                        "this refused statement may limit access, and the target would lack that limit",
-                        Dump.summary(dumped));
+                // It needs the consent to both kinds, but is listed only once.
+                noteRefusal(reason, object);
+                add(Kind.ACCESS, "a statement that may limit access is refused: " + reason, object);
+            } else {
+                add(Kind.REFUSED, reason, object);
             }
             return false;
         }
@@ -103,7 +112,7 @@ final class Findings {
                         .formatted(
                                 count(Kind.BLOCKER),
                                 count(Kind.ACCESS),
-                                count(Kind.REFUSED),
+                                refusals.size(),
                                 count(Kind.NOTE)));
     }
 }

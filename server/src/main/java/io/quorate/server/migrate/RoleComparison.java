@@ -4,6 +4,7 @@ import io.quorate.server.migrate.side.Baseline;
 import io.quorate.server.migrate.side.Checksum;
 import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.SqlClient;
+import io.quorate.sql.QuorateSql;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,9 @@ import java.util.stream.Stream;
 final class RoleComparison {
     private static final String EXISTENCE = "its existence";
     private static final String PASSWORD = "its password";
+
+    /// Every target has this role, so that difference needs no note.
+    private static final Property BUILT_IN_ROLE = new Property(QuorateSql.SUPERUSER, EXISTENCE);
 
     /// The properties, with a pattern of their values, by which operators shut an application out of the source.
     private static final Map<String, String> SHUT_OUT =
@@ -114,10 +118,12 @@ final class RoleComparison {
             if (!copied.matches(each.key(), source.get(each))) {
                 continue;
             }
-            findings.add(
-                    Findings.Kind.NOTE,
-                    "the roles differ from the start, and later comparisons accept that",
-                    each.role + ": " + describe(each));
+            if (!each.equals(BUILT_IN_ROLE)) {
+                findings.add(
+                        Findings.Kind.NOTE,
+                        "the roles differ from the start, and later comparisons accept that",
+                        each.role + ": " + describe(each));
+            }
             hashes.add(hashOf(each));
         }
         DatabaseSetting.ROLES.write(cluster, database, hashes.toString());

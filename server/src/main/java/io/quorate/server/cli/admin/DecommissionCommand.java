@@ -87,7 +87,7 @@ public final class DecommissionCommand implements Callable<Integer> {
             if (state.equals("decommissioning")) {
                 show(
                         !row.getOrDefault("replicas", "").isEmpty()
-                                ? "node %d: %s replicas left, %s of them leaders"
+                                ? "node %d: replicas left: %s, leaders left: %s"
                                         .formatted(node, row.get("replicas"), row.get("leaders"))
                                 : "node %d is down: its replicas are being rebuilt from the others"
                                         .formatted(node));

@@ -184,7 +184,8 @@ final class ElasticClusterTest {
                                 Integer.toString(node),
                                 "--url",
                                 cluster.url(gateway)))
-                .contains("replicas left", "node " + node + " is removed");
+                .containsPattern("replicas left: \\d+, leaders left: \\d+")
+                .contains("node " + node + " is removed");
         assertThat(cluster.awaitExit(node)).as(cluster.said(node)).isZero();
     }
 

@@ -213,7 +213,7 @@ final class MigrateCommandTest {
         StringBuilder output = new StringBuilder();
         assertThatThrownBy(migration("second", output::append)::start)
                 .hasMessageContaining("pass --accept-wider-access");
-        assertThat(output).contains("access: 14,");
+        assertThat(output).contains("access: 14,").containsOnlyOnce("RULE frozen");
         assertThat(output.substring(0, output.indexOf("REFUSED")))
                 .contains(
                         "boss differs in SUPERUSER",

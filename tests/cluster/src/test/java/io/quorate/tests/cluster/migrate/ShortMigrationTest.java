@@ -29,7 +29,8 @@ final class ShortMigrationTest {
                     from,
                     "SET track_counts = off; CREATE TABLE t (id serial PRIMARY KEY, n int); INSERT INTO t (n) VALUES (10), (20), (30)");
 
-            Subprocess.run(0, source.migrate("postgres", "shop", nodes, "start"));
+            assertThat(Subprocess.run(0, source.migrate("postgres", "shop", nodes, "start")))
+                    .doesNotContain("only the target has this role");
             Subprocess.run(0, source.migrate("postgres", "shop", nodes, "verify"));
             Sql.execute(
                     from,
