@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Upgrades three node processes of an earlier [Release] one by one, as docs/reference/operations/upgrading.md describes. A [Workload]
-/// writes throughout, and each mix of releases serves all of [Traffic]. A [SlotConsumer] streams throughout too.
+/// writes throughout, and each mix of releases serves all of [Traffic]. A [SlotConsumer] and a [Subscriber] stream throughout too.
 @LongTier(minutes = 15)
 final class RollingUpgradeTest {
     private static final List<Integer> NODES = List.of(1, 2, 3);
@@ -38,6 +38,7 @@ final class RollingUpgradeTest {
     private final GrowingCluster cluster;
     private final List<String> urls;
     private SlotConsumer slot;
+    private Subscriber subscriber;
 
     RollingUpgradeTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
@@ -67,6 +68,7 @@ final class RollingUpgradeTest {
         String backups = directory.resolve("backups").toString();
         try (Workload workload = new Workload(urls, directory.resolve("notes"))) {
             slot = new SlotConsumer(urls);
+            subscriber = new Subscriber(urls);
             workload.start();
             Subprocess.run(
                     0,
@@ -94,6 +96,8 @@ final class RollingUpgradeTest {
             workload.stop();
             workload.check(cluster.url(3));
             slot.awaitCommitted();
+            subscriber.awaitCommitted();
+            workload.check(subscriber.url());
         } catch (AssertionError | SQLException failure) {
             NODES.forEach(
                     node -> System.err.println("node " + node + " said:\n" + cluster.said(node)));
@@ -167,6 +171,7 @@ final class RollingUpgradeTest {
         traffic.run();
         workload.awaitWrites(50);
         slot.awaitCommitted();
+        subscriber.awaitCommitted();
         NODES.forEach(this::assertNoTrouble);
     }
 
