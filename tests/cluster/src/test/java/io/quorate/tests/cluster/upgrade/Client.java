@@ -18,10 +18,14 @@ final class Client implements AutoCloseable {
     /// The SQLSTATE of success.
     static final String SUCCESS = "00000";
 
+    /// Only detects a hang. Beside commits, a leader of 0.4.0 pauses for up to 2 s after each of a load's 160 pages.
+    private static final int ANSWER_MILLIS_MAX = 400_000;
+
     private final Connection connection;
 
     Client(String url) throws SQLException {
         connection = DriverManager.getConnection(url);
+        connection.setNetworkTimeout(Runnable::run, ANSWER_MILLIS_MAX);
     }
 
     void run(String... statements) throws SQLException {
