@@ -70,7 +70,10 @@ public enum Release {
                     .isTrue();
             Files.createFile(built);
         }
-        return sources().resolve("server/target/quorate");
+        // Maven leaves only the jars there.
+        Path installation = sources().resolve("server/target/quorate");
+        Subprocess.run("cp", "-R", sources() + "/server/src/dist/.", installation.toString());
+        return installation;
     }
 
     /// Whether the command succeeds. It has no time limit, since Maven may have to download plugins.
