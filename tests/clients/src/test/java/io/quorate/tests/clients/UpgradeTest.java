@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import io.quorate.testing.Scaled;
+import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -34,6 +36,7 @@ class UpgradeTest {
     private static final Path SECOND = Path.of("src/test/resources/upgrade/f66b74d9");
     private static final Path THIRD = Path.of("src/test/resources/upgrade/0.3.0");
     private static final Path FOURTH = Path.of("src/test/resources/upgrade/0.4.0");
+    private static final Path FIFTH = Path.of("src/test/resources/upgrade/0.5.0");
     private static final String INCLUDE = "\\ir ";
     private static final String CONNECT = "\\connect ";
 
@@ -149,11 +152,13 @@ class UpgradeTest {
         }
     }
 
-    /// The fixtures from 0.3.0 on, each with the objects of its predecessor.
+    /// The fixtures from 0.3.0 on, each with the objects of its predecessor. Only the long tier opens one whose formats
+    /// are still the current ones.
     static List<Path> laterFixtures() {
-        return List.of(THIRD, FOURTH);
+        return Tier.isLong() ? List.of(THIRD, FOURTH, FIFTH) : List.of(THIRD, FOURTH);
     }
 
+    @Scaled
     @ParameterizedTest
     @MethodSource("laterFixtures")
     void dataIsReadWrittenAndAltered(Path fixture, @TempDir Path data) throws Exception {
@@ -173,6 +178,7 @@ class UpgradeTest {
         }
     }
 
+    @Scaled
     @ParameterizedTest
     @MethodSource("laterFixtures")
     void encryptedBackupIsRestored(Path fixture, @TempDir Path data, @TempDir Path backups)
@@ -189,6 +195,7 @@ class UpgradeTest {
     }
 
     /// `slots.sql` omits the 32-bit transaction id of Begin messages, which is not stored.
+    @Scaled
     @ParameterizedTest
     @MethodSource("laterFixtures")
     void slotDeliversItsUnconsumedChanges(Path fixture, @TempDir Path data) throws Exception {
@@ -228,6 +235,36 @@ class UpgradeTest {
         }
         if (!fixture.equals(THIRD)) {
             changesObjectsOfFourthFixture(cluster);
+        }
+        if (fixture.equals(FIFTH)) {
+            changesObjectsOfFifthFixture(cluster);
+        }
+    }
+
+    private static void changesObjectsOfFifthFixture(LocalCluster cluster) throws SQLException {
+        try (Connection writer = connect(cluster, 0, "modern?user=quorate");
+                Connection reader = connect(cluster, 1, "modern?user=quorate")) {
+            fails(writer, "23505", "INSERT INTO city VALUES ('New York', 1)");
+            fails(writer, "23502", "INSERT INTO city VALUES ('Nowhere')");
+            fails(writer, "42P16", "ALTER TABLE bird DROP CONSTRAINT has_legs");
+            fails(writer, "2BP01", "DROP FUNCTION lo_oid");
+            assertThat(query(writer, "SELECT reset_others(1)")).containsExactly("21");
+            checksTables(writer);
+
+            execute(
+                    writer,
+                    "UPDATE city SET people = 320 WHERE name = 'Newark'",
+                    "UPDATE document SET scan = NULL",
+                    "INSERT INTO passage VALUES (601, '[21,21,21]')",
+                    "VACUUM passage");
+            assertThat(query(reader, "SELECT people FROM city WHERE name = 'Newark'"))
+                    .containsExactly("320");
+            fails(reader, "42704", "SELECT lo_get(7003)");
+            String nearest = "SELECT id FROM passage ORDER BY embedding <-> '[22,22,22]' LIMIT 2";
+            execute(reader, "SET enable_seqscan = off");
+            assertThat(query(reader, "EXPLAIN " + nearest))
+                    .anyMatch(line -> line.contains("passage_near"));
+            assertThat(query(reader, nearest)).containsExactly("601", "500");
         }
     }
 
@@ -285,6 +322,7 @@ class UpgradeTest {
             assertThat(query(sales, "SELECT count(*) FROM not_yet")).containsExactly("31");
             fails(sales, "23505", "INSERT INTO event (day, weight) VALUES ('2024-04-04', 999)");
             fails(sales, "23505", "INSERT INTO loaded VALUES (3, 'two')");
+            checksTables(connection);
             checksTables(sales);
         }
     }
