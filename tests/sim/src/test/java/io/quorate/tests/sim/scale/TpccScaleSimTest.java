@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /// The workload starts on one leader, and placement alone makes it use the whole cluster.
 ///
 /// `-Dquorate.nodes=6` runs only a cluster of that size, and `-Dquorate.progress=true` prints a line every twenty rounds.
-@LongTier
+@LongTier(minutes = 25)
 class TpccScaleSimTest {
     private static final int STEP_ROUNDS = 20;
 
