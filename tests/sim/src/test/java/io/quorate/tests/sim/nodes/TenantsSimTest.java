@@ -25,6 +25,12 @@ class TenantsSimTest extends SqlOnNodes {
     private static final int TENANTS = 12;
     private static final long THINK_NANOS = 40_000_000L;
 
+    /// Too much for one node, and so much that the shares of two cannot be gathered.
+    private static final double PEAK_DEMAND = 1.5;
+
+    /// The processors that the tenants need.
+    private double demand;
+
     private boolean isLoaded = true;
     private int orders;
     private int committed;
@@ -55,17 +61,11 @@ class TenantsSimTest extends SqlOnNodes {
         GroupLayout small = Check.present(GroupLayout.of(cluster), "every key has a leader");
         assertThat(small.regionCount()).as("while the node has capacity").isEqualTo(1);
 
-        Set<NodeId> busy = small.leaders();
-        busy.forEach(node -> world.machine(node).processor().occupy(1));
-        awaitLayout(
-                "whole tenants are spread",
-                layout ->
-                        layout.leaders().size() > 1
-                                && !layout.cuts().isEmpty()
-                                && layout.isTogether());
+        demand = PEAK_DEMAND;
+        awaitLayout("whole tenants are spread", TenantsSimTest::isSpread);
 
         isLoaded = false;
-        busy.forEach(node -> world.machine(node).processor().occupy(0));
+        demand = 0;
         awaitLayout("one region is left", layout -> layout.regionCount() == 1);
         assertThat(committed).isPositive();
         assertThat(sql(3, "SELECT sum(orders), (SELECT count(*) FROM orders) FROM tenants"))
@@ -110,8 +110,24 @@ class TenantsSimTest extends SqlOnNodes {
                 what,
                 () -> {
                     GroupLayout layout = GroupLayout.of(cluster);
-                    return layout != null && condition.test(layout);
+                    if (layout == null) {
+                        return false;
+                    }
+                    shareDemand(layout.leaders());
+                    return condition.test(layout);
                 });
+    }
+
+    /// The use of processors follows the leaders. If it stayed behind, placement would rightly gather all tenants on another node.
+    private void shareDemand(Set<NodeId> leaders) {
+        double share = Math.min(1, demand / leaders.size());
+        for (Cluster.Node node : cluster.running()) {
+            world.machine(node.id()).processor().occupy(leaders.contains(node.id()) ? share : 0);
+        }
+    }
+
+    private static boolean isSpread(GroupLayout layout) {
+        return layout.leaders().size() > 1 && !layout.cuts().isEmpty() && layout.isTogether();
     }
 
     private void order(Cluster.Node node) {
