@@ -25,6 +25,9 @@ class TenantsSimTest extends SqlOnNodes {
     private static final int TENANTS = 12;
     private static final long THINK_NANOS = 40_000_000L;
 
+    /// A region is idle up to a tenth of this. Garbage collection alone brings the catalog to 44 in every other round.
+    private static final int REQUESTS_PER_SECOND_MAX = 500;
+
     /// Too much for one node, and so much that the shares of two cannot be gathered.
     private static final double PEAK_DEMAND = 1.5;
 
@@ -40,7 +43,8 @@ class TenantsSimTest extends SqlOnNodes {
                 new Cluster.Layout(
                         PlacementConfig.STANDARD.withMillis(50, 600_000),
                         1,
-                        new SplitConfig(1 << 20, 400, 500_000_000L, 1_000_000_000L)));
+                        new SplitConfig(
+                                1 << 20, REQUESTS_PER_SECOND_MAX, 500_000_000L, 1_000_000_000L)));
     }
 
     @Test
