@@ -170,6 +170,8 @@ final class VariedLiteralsTest {
                     "BEGIN; DISCARD SEQUENCES; SET LOCAL distributed_queries = "
                             + (isCached ? "auto" : "off"));
             List<String> lines = new ArrayList<>(Statements.answer(session, sql));
+            // A query of pg_settings can show the setting by which the two runs differ.
+            lines.removeIf(line -> line.startsWith("distributed_queries|"));
             assertThat(lines)
                     .as(sql)
                     .noneMatch(line ->
