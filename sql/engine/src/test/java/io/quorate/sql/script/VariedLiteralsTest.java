@@ -35,10 +35,10 @@ final class VariedLiteralsTest {
     private static final int VARIATIONS = 3;
     private static final int ONE_SCRIPT_IN = Tier.size(100, 1);
 
-    /// Statements that may not end with other literals, that wait, or that report on the cache and its settings.
+    /// Statements that may not end with other literals, that wait or measure time, or that report on the cache and its settings.
     private static final Pattern UNSUITABLE =
             Pattern.compile(
-                    "(?i)recursive|pg_sleep|pg_(terminate|cancel)_backend|distributed_queries|pg_stat_|pg_prepared_statements|quorate_internal");
+                    "(?i)recursive|pg_sleep|statement_timestamp|pg_(terminate|cancel)_backend|distributed_queries|pg_stat_|pg_prepared_statements|quorate_internal");
 
     private static final Pattern TABLE =
             Pattern.compile("(?i)\\b(?:into|update|delete from) (?:only )?(?!set )([\\w.]+)");

@@ -117,7 +117,7 @@ class RandomIndexesTest {
         types.clear();
         indexes.clear();
         for (int i = 0; i < 3; i++) {
-            types.add(TYPES.get((3 * seed + i * (1 + seed / 5)) % TYPES.size()));
+            types.add(TYPES.get(Math.floorMod(3L * seed + i * (1L + seed / 5), TYPES.size())));
         }
         String columns = "id int, " + repeat(3, ", ", i -> "c" + i + " " + types.get(i).name());
         String key = oneOf("", ", PRIMARY KEY (id)", ", PRIMARY KEY (c0, id)");
