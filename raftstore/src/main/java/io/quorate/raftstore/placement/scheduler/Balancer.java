@@ -85,7 +85,14 @@ final class Balancer {
                     && weight - target.weight
                             > slack + Math.max(gapMax, HYSTERESIS * group.weightOn(target))
                     && group.keepsSpread(source, target)) {
-                plan.addLearner(group, target, group.leaverFor(target));
+                StoreTally leaver = group.leaverFor(target);
+                if (awaitsSpread
+                        && leaver != null
+                        && LeaderPlacement.relieves(plan, group, leaver)) {
+                    // Spreading would copy the replica back, however heavy its node is.
+                    return false;
+                }
+                plan.addLearner(group, target, leaver);
                 return true;
             }
         }

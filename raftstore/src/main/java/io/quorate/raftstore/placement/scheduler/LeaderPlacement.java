@@ -80,7 +80,7 @@ final class LeaderPlacement {
                 continue;
             }
             StoreTally incoming = group.incoming();
-            if (incoming != null && relieves(group, incoming)) {
+            if (incoming != null && relieves(plan, group, incoming)) {
                 // It takes several rounds to copy a slice. Its node must not be chosen again
                 // meanwhile.
                 plan.shiftLoad(group, incoming);
@@ -104,7 +104,7 @@ final class LeaderPlacement {
             }
             List<StoreTally> ready = group.voters.stream().filter(group::isReadyOn).toList();
             StoreTally target =
-                    last != null && ready.contains(last) && relieves(group, last)
+                    last != null && ready.contains(last) && relieves(plan, group, last)
                             ? last
                             : leastUsed(group, ready);
             if (target != null) {
@@ -145,12 +145,13 @@ final class LeaderPlacement {
 
     private @Nullable StoreTally leastUsed(PlannedGroup group, List<StoreTally> nodes) {
         return nodes.stream()
-                .filter(node -> relieves(group, node))
+                .filter(node -> relieves(plan, group, node))
                 .min(Comparator.comparingDouble(node -> node.use))
                 .orElse(null);
     }
 
-    private boolean relieves(PlannedGroup group, StoreTally target) {
+    /// Whether `target` has the capacity to take over from the group's leader.
+    static boolean relieves(Plan plan, PlannedGroup group, StoreTally target) {
         StoreTally source = group.leader;
         Usage from = source.usage;
         Usage to = target.usage;
