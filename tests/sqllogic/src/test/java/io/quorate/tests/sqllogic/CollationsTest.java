@@ -102,7 +102,7 @@ final class CollationsTest {
             }
             run(quorate, setting());
             String sql = statements.apply(pick("heap", "indexed", "indexed", "parted"));
-            Answer expected = postgres.ask(sql);
+            Answer expected = postgres.ask(withoutSemiJoin(sql));
             Answer actual = quorate.ask(sql);
             assertThat(expected).as(sql).isInstanceOf(Answer.Rows.class);
             if (!actual.equals(expected)) {
@@ -111,6 +111,12 @@ final class CollationsTest {
         }
         assertThat(differences).as("-Dquorate.seed=" + seed()).isEmpty();
         run(quorate, "ADMIN CHECK TABLE heap, indexed, parted");
+    }
+
+    /// PostgreSQL 15 can deduplicate the inner side of a semi-join by the column's collation instead of the comparison's,
+    /// and then misses rows. OFFSET makes it run the subquery for each row.
+    private static String withoutSemiJoin(String sql) {
+        return sql.replace("AND i.id < 9)", "AND i.id < 9 OFFSET 0)");
     }
 
     private static void run(PostgresConnection connection, String sql) {
