@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.TableTree;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.statistics.UsageCounter;
@@ -49,6 +50,24 @@ public final class ReferencedPartitions {
 
     public boolean contains(long table) {
         return oids.contains(table);
+    }
+
+    /// Whether the schema has the same partitions, with the same definitions, at every level.
+    public boolean isCurrent(Schema schema) {
+        return isCurrent(tree.top(), schema);
+    }
+
+    private static boolean isCurrent(TableTree.Node node, Schema schema) {
+        return switch (node) {
+            case TableTree.Member member ->
+                    member.table().equals(schema.table(member.table().oid()));
+            case TableTree.Branch branch ->
+                    branch.table().equals(schema.table(branch.table().oid()))
+                            && schema.childrenOf(branch.table()).size()
+                                    == branch.partitions().size()
+                            && branch.partitions().stream()
+                                    .allMatch(each -> isCurrent(each, schema));
+        };
     }
 
     /// The key of the entry for the values of the index's columns; null if no partition could have it.

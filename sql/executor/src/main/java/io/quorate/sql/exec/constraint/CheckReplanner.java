@@ -3,11 +3,13 @@ package io.quorate.sql.exec.constraint;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Distinct;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Gone;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Pending;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Referring;
 import io.quorate.sql.plan.PlanNode.ChangedTable;
+import io.quorate.sql.plan.ReferencedPartitions;
 import io.quorate.sql.plan.TableKeys;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +33,7 @@ public final class CheckReplanner {
     // These are looked up by key only.
     private final Map<Long, ChangedTable> planned = new HashMap<>();
     private final IdentityHashMap<TableDescriptor, Boolean> outdated = new IdentityHashMap<>();
+    private final IdentityHashMap<ReferencedPartitions, Boolean> changed = new IdentityHashMap<>();
     private final IdentityHashMap<ChangedTable, Set<Long>> detached = new IdentityHashMap<>();
 
     public CheckReplanner(Schema schema, Planning planning) {
@@ -42,7 +45,7 @@ public final class CheckReplanner {
         return switch (check) {
             case Referring each ->
                     isOutdated(each.reference().referenced().table())
-                            || each.reference().tables().stream().anyMatch(this::isOutdated);
+                            || haveChanged(each.reference().partitions());
             case Gone each ->
                     isOutdated(each.dependent().table().rows().table())
                             || each.dependent().table().keys().tables().stream()
@@ -54,6 +57,11 @@ public final class CheckReplanner {
 
     private boolean isOutdated(TableDescriptor table) {
         return outdated.computeIfAbsent(table, old -> !old.equals(schema.table(old.oid())));
+    }
+
+    private boolean haveChanged(@Nullable ReferencedPartitions partitions) {
+        return partitions != null
+                && changed.computeIfAbsent(partitions, old -> !old.isCurrent(schema));
     }
 
     public Pending current(Pending check) {
@@ -92,6 +100,7 @@ public final class CheckReplanner {
                 .filter(each -> keys.contains(each.key().oid()))
                 .filter(each -> each.index().oid() == current.dependent().index().oid())
                 .map(each -> new Gone(current.table(), each, current.oldRow(), current.newRow()))
+                .filter(each -> each.action() == Action.NO_ACTION)
                 .filter(each -> each.deferral() == current.deferral())
                 .toList();
     }
