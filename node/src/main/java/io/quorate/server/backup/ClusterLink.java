@@ -44,7 +44,8 @@ final class ClusterLink implements AutoCloseable {
         this.isAbandoned = isAbandoned;
     }
 
-    /// Tries each node once, so that a wrong address fails at once.
+    /// Tries each node once, so that a wrong address fails at once. If a node answers that it cannot serve now,
+    /// the address is right, and the first call retries like any other.
     static ClusterLink open(JobContext context) {
         for (int gateway = 0; ; gateway++) {
             ClusterLink link = new ClusterLink(context, gateway, () -> false);
@@ -52,8 +53,14 @@ final class ClusterLink implements AutoCloseable {
                 link.connection = context.gateways().connect(gateway);
                 return link;
             } catch (QuorateException failure) {
-                if (!PASSING.contains(failure.code())
-                        || gateway == context.gateways().count() - 1) {
+                if (!PASSING.contains(failure.code())) {
+                    throw failure;
+                }
+                if (failure.code() != ErrorCode.CONNECTION_FAILURE) {
+                    link.gateway++;
+                    return link;
+                }
+                if (gateway == context.gateways().count() - 1) {
                     throw failure;
                 }
             }
