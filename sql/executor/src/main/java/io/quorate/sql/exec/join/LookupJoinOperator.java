@@ -119,7 +119,9 @@ public final class LookupJoinOperator implements Operator {
 
     @Override
     public void expect(int rows) {
-        left.expect(rows);
+        // Rounded down, because too low a hint costs round trips.
+        int matchesPerRow = Math.max(1, (int) (node.rows() / node.input().rows()));
+        left.expect(Math.ceilDiv(rows, matchesPerRow));
         wantedRows = rows;
         points = Math.min(rows, BATCH_ROWS);
         ranges = 1;
