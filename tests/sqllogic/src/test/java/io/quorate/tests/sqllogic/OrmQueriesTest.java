@@ -84,11 +84,12 @@ final class OrmQueriesTest {
 
     @Test
     void knownShapesReadAtMostFiveTimesAsMuch() throws IOException {
-        List<String> statements =
-                Files.readAllLines(Path.of("src/test/resources/orm-statements.txt")).stream()
-                        .filter(line -> !line.startsWith("#"))
-                        .toList();
-        assertThat(excesses(statements.stream(), 5, 20)).isEmpty();
+        assertThat(excesses(statementsOf("orm-statements.txt"), 5, 20)).isEmpty();
+    }
+
+    @Test
+    void recordedQueriesReadAtMostTenTimesAsMuch() throws IOException {
+        assertThat(excesses(statementsOf("orm-generated.txt"), 10, 100)).isEmpty();
     }
 
     @Test
@@ -100,6 +101,55 @@ final class OrmQueriesTest {
                                 10,
                                 100))
                 .isEmpty();
+    }
+
+    @Test
+    void outerRowsWithEqualKeysShareALookup() {
+        assertReadsFewKeys(
+                """
+                SELECT a.name, b.name, c.name FROM tag t
+                JOIN post_tag a ON a.tag = t.id
+                JOIN post_tag b ON b.tag = t.id
+                LEFT JOIN post_tag c ON c.tag = t.id
+                WHERE t.id IN (31, 33)
+                """);
+    }
+
+    @Test
+    void joinsThatMultiplyRowsReadAheadForAPartOfTheLimit() {
+        assertReadsFewKeys(
+                """
+                SELECT c.id, length(concat(p.name, d.name, v.name)) > 0 FROM cmt c
+                JOIN usr u ON u.id = c.usr
+                JOIN usr v ON v.id = c.usr
+                JOIN post p ON p.usr = u.id
+                JOIN cmt d ON d.usr = u.id
+                WHERE u.org IN (2, 3, 4) ORDER BY 1 LIMIT 20
+                """);
+    }
+
+    @Test
+    void aSelectiveJoinBelowALateralOneDrivesTheOthers() {
+        assertReadsFewKeys(
+                """
+                SELECT u.name, p.name, v.name, f.name FROM usr u
+                JOIN cmt c ON c.usr = u.id
+                LEFT JOIN post p ON p.editor = u.id
+                LEFT JOIN LATERAL (SELECT name FROM vote WHERE cmt = c.id ORDER BY id DESC LIMIT 1) v ON true
+                JOIN profile f ON f.usr = u.id
+                WHERE c.id = 11 AND EXISTS (SELECT 1 FROM usr x WHERE x.id = f.usr AND x.name <> 'n7')
+                """);
+    }
+
+    /// PostgreSQL scans small tables whole, so its rows would be too large a budget.
+    private void assertReadsFewKeys(String sql) {
+        List<String> plan = undone("EXPLAIN (ANALYZE, TIMING OFF) " + sql);
+        assertThat(keysRead(plan)).as("%s", String.join("\n", plan)).isLessThan(200);
+    }
+
+    private static Stream<String> statementsOf(String file) throws IOException {
+        return Files.readAllLines(Path.of("src/test/resources", file)).stream()
+                .filter(line -> !line.startsWith("#"));
     }
 
     private String excesses(Stream<String> statements, int factor, int spare) {
@@ -129,19 +179,22 @@ final class OrmQueriesTest {
         rows(postgres, "ROLLBACK");
         assertThat(undone(sql)).as(sql).containsExactlyInAnyOrderElementsOf(expected);
         List<String> plan = undone("EXPLAIN (ANALYZE, TIMING OFF) " + sql);
-        String prefix = "Keys Read: ";
-        long keysRead =
-                Long.parseLong(
-                        plan.stream()
-                                .filter(line -> line.startsWith(prefix))
-                                .findFirst()
-                                .orElseThrow()
-                                .substring(prefix.length()));
+        long keysRead = keysRead(plan);
         return keysRead <= factor * rowsRead + spare
                 ? Optional.empty()
                 : Optional.of(
                         "%d keys for PostgreSQL's %d rows: %s\n%s"
                                 .formatted(keysRead, rowsRead, sql, String.join("\n", plan)));
+    }
+
+    private static long keysRead(List<String> plan) {
+        String prefix = "Keys Read: ";
+        return Long.parseLong(
+                plan.stream()
+                        .filter(line -> line.startsWith(prefix))
+                        .findFirst()
+                        .orElseThrow()
+                        .substring(prefix.length()));
     }
 
     private List<String> undone(String sql) {

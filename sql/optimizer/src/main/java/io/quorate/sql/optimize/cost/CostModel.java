@@ -161,6 +161,12 @@ public final class CostModel {
                 .plus(new Cost(0, 0, scan.roundTrips(), 0));
     }
 
+    /// Outer rows of a lookup join that find their key, with so many `entries`, already read by their batch. They cost more than
+    /// probes of a hash join.
+    public static Cost sharedLookups(double outerRows, double entries) {
+        return hashing(outerRows * (1 + entries));
+    }
+
     /// Computes the rows of a system view for so many values of a key.
     public static Cost viewSearch(double values) {
         return Cost.ofCpu(values * VIEW_SEARCH_CPU);

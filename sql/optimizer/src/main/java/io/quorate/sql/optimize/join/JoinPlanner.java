@@ -4,6 +4,7 @@ import com.google.common.primitives.Ints;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.rel.JoinBlock;
@@ -60,6 +61,17 @@ public final class JoinPlanner {
                         || !rules.contains(PlannerRule.REORDER_JOINS)
                 ? List.of(planner.asWritten())
                 : planner.reordered(costs, mayStopEarly);
+    }
+
+    /// About the cost of all rows of a join in its cheapest order; infinite for a node that has no order to choose.
+    public static Cost estimate(RelNode node, Set<PlannerRule> rules, InputCosts costs) {
+        JoinGraph graph = new JoinGraph(node, rules.contains(PlannerRule.MOVE_OUTER_JOINS));
+        List<RelNode> inputs = graph.inputs().stream().map(JoinGraph.Input::node).toList();
+        if (inputs.size() == 1 || inputs.size() > REORDERED_INPUTS_MAX) {
+            return Cost.INFINITE;
+        }
+        JoinEstimator estimator = new JoinEstimator(graph, MultiJoin.of(inputs, List.of()), costs);
+        return Cost.ofCpu(new JoinOrder(estimator).cheapest().cost());
     }
 
     private RelNode asWritten() {

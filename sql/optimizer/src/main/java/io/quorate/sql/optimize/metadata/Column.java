@@ -54,7 +54,7 @@ public record Column(RelNode node, int slot) {
 
     /// The most distinct values that it can have: no more than the rows of any node that it passes through, or that a
     /// column passes through to which an inner join equates it.
-    double distinctMax() {
+    public double distinctMax() {
         double max = fewestRows();
         for (Column column = this; column != null; column = column.source(false)) {
             for (Expr conjunct : column.innerJoinConjuncts()) {

@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.metadata.Column;
 import io.quorate.sql.optimize.physical.operator.PlanBuilder;
 import io.quorate.sql.optimize.physical.operator.PlanOutput;
 import io.quorate.sql.optimize.physical.scan.IndexScan;
@@ -41,6 +42,12 @@ record IndexLookup(
         Cost once,
         @Nullable MemberFilter pruning)
         implements Lookup {
+    /// The outer rows that the executor looks up together.
+    private static final double BATCH_ROWS = 256;
+
+    /// It reads a range of so many rows again for each outer row.
+    private static final double RANGE_ROWS = 64;
+
     /// The paths that use at least one join conjunct.
     ///
     /// @param conjuncts over the outer row followed by the table's
@@ -86,6 +93,25 @@ record IndexLookup(
                 ? CostModel.lookupJoin(path, once, outerRows)
                 : CostModel.lookupJoin(path, once, outerRows * pruning.share())
                         .plus(CostModel.pipelined(outerRows));
+    }
+
+    /// A batch reads each of its keys or short ranges once, however many outer rows lead to it.
+    @Override
+    public Cost cost(RelNode outer, double outerRows) {
+        double entries = IndexScan.entries(scan, path, outerWidth);
+        boolean isBatched = path.isPoint() || (path.hasDiscretePrefix() && entries < RANGE_ROWS);
+        if (!isBatched || outerRows <= 1 || pruning != null) {
+            return cost(outerRows);
+        }
+        double batches = Math.ceil(outerRows / BATCH_ROWS);
+        double lookups = Math.min(outerRows, batches * distinctKeysMax(outer));
+        return cost(lookups).plus(CostModel.sharedLookups(outerRows - lookups, entries));
+    }
+
+    private double distinctKeysMax(RelNode outer) {
+        return Slots.of(path.conditions()).get(0, outerWidth).stream()
+                .mapToDouble(slot -> new Column(Nodes.logical(outer), slot).distinctMax())
+                .reduce(1, (product, values) -> product * values);
     }
 
     @Override

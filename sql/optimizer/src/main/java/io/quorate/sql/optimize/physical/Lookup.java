@@ -22,6 +22,11 @@ sealed interface Lookup permits IndexLookup, SubtreeLookup, ViewLookup {
     /// Its own cost, without that of its inputs.
     Cost cost(double outerRows);
 
+    /// As [#cost(double)], for rows of a known node, whose keys may repeat.
+    default Cost cost(RelNode outer, double outerRows) {
+        return cost(outerRows);
+    }
+
     /// About its cost with its inputs, before they are planned.
     Cost estimate(double outerRows);
 

@@ -50,7 +50,7 @@ record LookupJoin(JoinSides sides, Lookup lookup) implements PhysicalOperator {
 
     @Override
     public Cost cost(Requirement required) {
-        return lookup.cost(sides.outerRows(required));
+        return lookup.cost(sides.outer(), sides.outerRows(required));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.join.InputCosts;
+import io.quorate.sql.optimize.join.JoinPlanner;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
@@ -63,7 +64,6 @@ final class Lookups implements InputCosts {
         return restrictedSubtrees++ < RESTRICTED_SUBTREES_MAX;
     }
 
-    /// For a subtree, the sum over its tables.
     @Override
     public Cost ofReading(RelNode input) {
         RelNode logical = Nodes.logical(input);
@@ -72,14 +72,19 @@ final class Lookups implements InputCosts {
             cost =
                     logical instanceof LogicalScan scan
                             ? cheapest(scans.apply(scan), each -> each.cost(Requirement.NONE))
-                            : logical.getInputs().stream()
-                                    .map(this::ofReading)
-                                    .reduce(
-                                            CostModel.pipelined(Metadata.rows(logical)),
-                                            Cost::plus);
+                            : ofSubtree(logical);
             readingCosts.put(logical, cost);
         }
         return cost;
+    }
+
+    /// A join may look up some of its inputs. Other operators read all of theirs.
+    private Cost ofSubtree(RelNode logical) {
+        Cost own = CostModel.pipelined(Metadata.rows(logical));
+        Cost joined = JoinPlanner.estimate(logical, rules, this);
+        return joined.isInfinite()
+                ? logical.getInputs().stream().map(this::ofReading).reduce(own, Cost::plus)
+                : own.plus(joined);
     }
 
     @Override

@@ -96,6 +96,13 @@ public final class AccessPath {
         return kind == IndexAccess.Kind.POINTS;
     }
 
+    /// As [IndexAccess#hasDiscretePrefix].
+    public boolean hasDiscretePrefix() {
+        return kind == IndexAccess.Kind.RANGES
+                && spans.size() == 1
+                && spans.getFirst().has(0, atom -> atom.comparison().isDiscrete());
+    }
+
     /// Whether it collects row keys from several indexes before it reads the first row.
     public boolean isUnion() {
         return kind == IndexAccess.Kind.UNION;

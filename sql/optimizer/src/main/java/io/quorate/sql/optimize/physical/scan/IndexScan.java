@@ -64,7 +64,8 @@ public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOp
         return cost.plus(CostModel.filter(read, evaluated, rows));
     }
 
-    private static double entries(LogicalScan scan, AccessPath path, int firstSlot) {
+    /// The index entries that a path reads for one set of operands.
+    public static double entries(LogicalScan scan, AccessPath path, int firstSlot) {
         if (path.isPoint()) {
             return path.seeks();
         }
