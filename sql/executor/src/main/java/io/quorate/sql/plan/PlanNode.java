@@ -174,6 +174,12 @@ public sealed interface PlanNode {
             @Nullable Scalar residual,
             double rows)
             implements Single {
+        /// The most input rows that are looked up together.
+        public static final int BATCH_ROWS = 256;
+
+        /// A range of at least so many rows is read again for each input row.
+        public static final int RANGE_ROWS = 64;
+
         /// As [IndexScan#isIndexOnly].
         public boolean isIndexOnly() {
             return !withKey && !access.index().primary() && table.isCoveredBy(access.index());

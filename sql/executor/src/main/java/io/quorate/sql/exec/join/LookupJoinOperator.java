@@ -38,13 +38,13 @@ import org.jspecify.annotations.Nullable;
 /// access leads to single keys or short ranges, those of a batch are read together. Long ranges are streamed.
 /// The output keeps the order of the left input.
 public final class LookupJoinOperator implements Operator {
-    private static final int BATCH_ROWS = 256;
+    private static final int BATCH_ROWS = PlanNode.LookupJoin.BATCH_ROWS;
 
     /// So many ranges are read together, if each has fewer rows than this.
     private static final int RANGES_MAX = 256;
 
     private static final int FIRST_RANGES = 32;
-    private static final int RANGE_ROWS = 64;
+    private static final int RANGE_ROWS = PlanNode.LookupJoin.RANGE_ROWS;
 
     /// Of the left rows of a batch, and of the keys that they lead to.
     private static final long BATCH_BYTES_MAX = 1 << 20;

@@ -42,12 +42,6 @@ record IndexLookup(
         Cost once,
         @Nullable MemberFilter pruning)
         implements Lookup {
-    /// The outer rows that the executor looks up together.
-    private static final double BATCH_ROWS = 256;
-
-    /// It reads a range of so many rows again for each outer row.
-    private static final double RANGE_ROWS = 64;
-
     /// The paths that use at least one join conjunct.
     ///
     /// @param conjuncts over the outer row followed by the table's
@@ -99,11 +93,13 @@ record IndexLookup(
     @Override
     public Cost cost(RelNode outer, double outerRows) {
         double entries = IndexScan.entries(scan, path, outerWidth);
-        boolean isBatched = path.isPoint() || (path.hasDiscretePrefix() && entries < RANGE_ROWS);
+        boolean isBatched =
+                path.isPoint()
+                        || (path.hasDiscretePrefix() && entries < PlanNode.LookupJoin.RANGE_ROWS);
         if (!isBatched || outerRows <= 1 || pruning != null) {
             return cost(outerRows);
         }
-        double batches = Math.ceil(outerRows / BATCH_ROWS);
+        double batches = Math.ceil(outerRows / PlanNode.LookupJoin.BATCH_ROWS);
         double lookups = Math.min(outerRows, batches * distinctKeysMax(outer));
         return cost(lookups).plus(CostModel.sharedLookups(outerRows - lookups, entries));
     }
