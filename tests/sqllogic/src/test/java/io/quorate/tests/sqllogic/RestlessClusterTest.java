@@ -45,7 +45,9 @@ final class RestlessClusterTest {
     private static final String SCRIPTS =
             System.getProperty(
                     "quorate.scripts",
-                    Tier.isLong() ? ".*" : "implied-writes|expression-indexes|merge");
+                    Tier.isLong()
+                            ? ".*"
+                            : "implied-writes|expression-indexes|merge|inheritors-from-triggers|ddl-inside-writes");
 
     /// Statements that report on the execution itself, or on regions, which the reference lacks.
     private static final Pattern ABOUT_EXECUTION =

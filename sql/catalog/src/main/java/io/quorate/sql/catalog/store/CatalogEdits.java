@@ -56,14 +56,19 @@ public final class CatalogEdits {
 
     /// The last edit of each row, in order of keys.
     public List<Row> rows() {
-        return lastByKey().values().stream()
+        return rows(size());
+    }
+
+    /// As [#rows()], of the first edits only.
+    public List<Row> rows(int count) {
+        return lastByKey(count).values().stream()
                 .map(edit -> new Row(edit.key(), edit.value()))
                 .toList();
     }
 
-    private SortedMap<ByteSlice, Edit> lastByKey() {
+    private SortedMap<ByteSlice, Edit> lastByKey(int count) {
         SortedMap<ByteSlice, Edit> last = new TreeMap<>();
-        log.forEach(edit -> last.put(edit.key(), edit));
+        log.subList(0, count).forEach(edit -> last.put(edit.key(), edit));
         return last;
     }
 
@@ -72,7 +77,7 @@ public final class CatalogEdits {
     /// @param readAt when the previous version was the newest; the commit fails if it no longer is
     public void writeTo(
             InternalTransaction transaction, long version, Timestamp readAt, int clusterVersion) {
-        SortedMap<ByteSlice, Edit> rows = lastByKey();
+        SortedMap<ByteSlice, Edit> rows = lastByKey(size());
         rows.forEach((key, edit) -> transaction.statement().overwrite(key, edit.value(), readAt));
         transaction
                 .statement()

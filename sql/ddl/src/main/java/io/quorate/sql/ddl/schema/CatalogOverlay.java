@@ -57,6 +57,11 @@ public final class CatalogOverlay {
         return last.result();
     }
 
+    /// As [#over(Catalog)], without the changes since a mark.
+    Catalog over(Catalog other, int mark) {
+        return mark >= edits.size() ? over(other) : store.apply(edits.rows(mark), other);
+    }
+
     boolean isEmpty() {
         return edits.size() == 0;
     }

@@ -105,6 +105,11 @@ public final class SchemaTransaction {
         return overlay.over(committed);
     }
 
+    /// As [#over(Catalog)], without the changes since a mark.
+    public Catalog over(Catalog committed, Mark mark) {
+        return overlay.over(committed, mark.edits());
+    }
+
     /// Whether a DDL statement runs, so that [#known] stays at its version.
     public boolean isInStatement() {
         return isInStatement;

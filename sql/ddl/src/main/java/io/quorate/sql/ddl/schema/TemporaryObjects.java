@@ -134,7 +134,12 @@ public final class TemporaryObjects {
 
     /// What this session sees of a catalog: its database, with its temporary objects.
     public Schema over(Catalog shared) {
-        SchemaObjects objects = current.objects();
+        return over(shared, current);
+    }
+
+    /// As [#over(Catalog)], with the temporary objects of a [#mark].
+    public Schema over(Catalog shared, State state) {
+        SchemaObjects objects = state.objects();
         if (objects == SchemaObjects.NONE) {
             return sharedIn(shared);
         }

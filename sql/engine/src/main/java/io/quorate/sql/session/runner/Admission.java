@@ -90,9 +90,7 @@ final class Admission {
                 transaction.statement().acceptRecentSnapshot(isFresh);
             }
             if (guard.admit(schema, plan, transaction, isFirstTry)) {
-                transaction
-                        .statement()
-                        .setPlanCheck(() -> guard.admit(schema, plan, transaction, false));
+                transaction.statement().setPlanCheck(guard.planCheck(schema, plan, transaction));
                 return new Admitted(schema, plan, transaction, statement.canRestart());
             }
             if (visibleSchema.schema() == schema && guard.mustAdvance(schema, plan)) {

@@ -32,6 +32,7 @@ final class RunLocks implements OnDemandLocks {
     private final SchemaGuard guard;
     private final SessionLocks locks;
     private final Schema schema;
+    private final SchemaGuard.OwnDefinitions atStart;
     private final @Nullable CompiledPlan plan;
     private final boolean canRestart;
     private final Set<TableKeys> admittedMembers = new HashSet<>();
@@ -50,6 +51,7 @@ final class RunLocks implements OnDemandLocks {
         guard = transactions.guard();
         locks = transactions.locks();
         this.schema = schema;
+        atStart = guard.ownDefinitions();
         this.plan = plan;
         this.canRestart = canRestart;
     }
@@ -111,7 +113,7 @@ final class RunLocks implements OnDemandLocks {
     private void admit(TableDescriptor table, List<Lock> wanted, List<TableDescriptor> reached) {
         long waits = locks.waits();
         wanted.forEach(guard::lock);
-        if ((guard.catchUpAfter(waits) && (plan == null || !guard.isCurrent(schema, plan)))
+        if ((guard.catchUpAfter(waits) && (plan == null || !guard.isCurrent(schema, plan, atStart)))
                 || !guard.admitOnDemand(schema, reached)) {
             throw outdated(table);
         }

@@ -486,7 +486,8 @@ public final class StatementRunner {
             context.suppressTriggers();
         }
         changes.locks().admitReads(physical.access().scanned());
-        if (!plan.locks().views().isEmpty() && !guard.isCurrent(schema, plan)) {
+        if (!plan.locks().views().isEmpty()
+                && !guard.isCurrent(schema, plan, guard.ownDefinitions())) {
             throw SchemaLocks.restart();
         }
         guard.noteReads(schema, physical.access().scanned());

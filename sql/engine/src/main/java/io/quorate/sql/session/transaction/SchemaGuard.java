@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,13 @@ public final class SchemaGuard {
     private @Nullable Loaded loaded;
 
     private record Loaded(Timestamp snapshot, Catalog catalog) {}
+
+    /// The session's uncommitted and temporary definitions when a statement began. What its own triggers and functions change
+    /// later must not outdate its plan, because each new run would change the same again.
+    ///
+    /// @param shared null if the transaction had changed no shared object
+    public record OwnDefinitions(
+            SchemaTransaction.@Nullable Mark shared, TemporaryObjects.State temporary) {}
 
     /// Whether the commit validates what the transaction reads.
     private boolean pinsReads;
@@ -276,6 +284,34 @@ public final class SchemaGuard {
     ///     or replaced views. A second try is bound after the statement began, so a stream of changes cannot starve it
     public boolean admit(
             Schema bound, CompiledPlan plan, InternalTransaction transaction, boolean isFirstTry) {
+        return admit(bound, plan, transaction, isFirstTry, ownDefinitions());
+    }
+
+    /// The check of a plan that was just admitted, for each later snapshot of its run.
+    public BooleanSupplier planCheck(
+            Schema bound, CompiledPlan plan, InternalTransaction transaction) {
+        OwnDefinitions atStart = ownDefinitions();
+        return () -> {
+            // A change that a trigger has rolled back leaves its block behind.
+            while (active.changes() != null && !awaitWritable(plan.physical())) {
+                Cancellation.check();
+            }
+            return admit(bound, plan, transaction, false, atStart);
+        };
+    }
+
+    public OwnDefinitions ownDefinitions() {
+        SchemaTransaction own = active.changes();
+        return new OwnDefinitions(
+                own != null && own.isOpen() ? own.mark() : null, temporary.mark());
+    }
+
+    private boolean admit(
+            Schema bound,
+            CompiledPlan plan,
+            InternalTransaction transaction,
+            boolean isFirstTry,
+            OwnDefinitions atStart) {
         PhysicalPlan physical = plan.physical();
         List<TableDescriptor> read = shared(bound, physical.access().scanned());
         List<TableDescriptor> reached = physical.changedTables();
@@ -284,7 +320,7 @@ public final class SchemaGuard {
                 written.size() == reached.size() ? List.of() : checkedAmong(bound, reached);
         if (isValidAtSnapshot(bound, read, written, plan.locks().views(), transaction)
                 && (fixed == null
-                        ? hasDefinitionsOfSnapshot(bound, plan)
+                        ? hasDefinitionsOfSnapshot(bound, plan, atStart)
                         : !mustAdvance(bound, plan))
                 && !(isFirstTry && isOutdated(bound))
                 && pinAll(bound, written, checked)) {
@@ -361,14 +397,15 @@ public final class SchemaGuard {
     }
 
     /// Whether all that the plan was bound against has the same definition in the newest catalog.
-    public boolean isCurrent(Schema bound, CompiledPlan plan) {
-        return holdsIn(schemas.catalog(), bound, plan);
+    public boolean isCurrent(Schema bound, CompiledPlan plan, OwnDefinitions atStart) {
+        return holdsIn(schemas.catalog(), bound, plan, atStart);
     }
 
-    private boolean hasDefinitionsOfSnapshot(Schema bound, CompiledPlan plan) {
+    private boolean hasDefinitionsOfSnapshot(
+            Schema bound, CompiledPlan plan, OwnDefinitions atStart) {
         // The bodies of trigger functions are looked up in `bound` as they fire.
         Catalog now = catalog();
-        return holdsIn(now, bound, plan)
+        return holdsIn(now, bound, plan, atStart)
                 && (now.version() == bound.version()
                         || !plan.triggers().exist()
                         || active.changesSchema()
@@ -379,15 +416,15 @@ public final class SchemaGuard {
                                 .isEmpty());
     }
 
-    private boolean holdsIn(Catalog committed, Schema bound, CompiledPlan plan) {
+    private boolean holdsIn(
+            Catalog committed, Schema bound, CompiledPlan plan, OwnDefinitions atStart) {
         if (committed.version() == bound.version()) {
             return true;
         }
         SchemaTransaction own = active.changes();
-        return plan.reads()
-                .definitionsHoldIn(
-                        temporary.over(
-                                own != null && own.isOpen() ? own.over(committed) : committed));
+        SchemaTransaction.Mark mark = atStart.shared();
+        Catalog shared = own == null || mark == null ? committed : own.over(committed, mark);
+        return plan.reads().definitionsHoldIn(temporary.over(shared, atStart.temporary()));
     }
 
     /// Whether a transaction that keeps its snapshot would write by outdated definitions.
@@ -401,7 +438,7 @@ public final class SchemaGuard {
             return false;
         }
         kept.requireCallsCurrent(newest);
-        return !holdsIn(newest, bound, plan)
+        return !holdsIn(newest, bound, plan, ownDefinitions())
                 || ((plan.triggers().exist() || plan.reads().foundRoutine())
                         && kept.mayOutdateRoutines(newest));
     }
