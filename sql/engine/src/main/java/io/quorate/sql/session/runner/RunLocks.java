@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.exec.PlanLocks;
+import io.quorate.sql.exec.constraint.CheckReplanner;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.runtime.OnDemandLocks;
 import io.quorate.sql.lock.SessionLocks;
@@ -17,12 +18,14 @@ import io.quorate.sql.plan.TableKeys;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.SchemaGuard;
 import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Admits tables during a run, as [Admission] does before it: a partition with its first row, and the other table of a
@@ -31,6 +34,8 @@ final class RunLocks implements OnDemandLocks {
     private final ActiveTransaction active;
     private final SchemaGuard guard;
     private final SessionLocks locks;
+    private final VisibleSchema visibleSchema;
+    private final CheckReplanner.Planning planning;
     private final Schema schema;
     private final SchemaGuard.OwnDefinitions atStart;
     private final @Nullable CompiledPlan plan;
@@ -44,12 +49,15 @@ final class RunLocks implements OnDemandLocks {
     /// @param canRestart see [RowStatement#canRestart]
     RunLocks(
             SessionTransaction transactions,
+            CheckReplanner.Planning planning,
             Schema schema,
             @Nullable CompiledPlan plan,
             boolean canRestart) {
         active = transactions.active();
         guard = transactions.guard();
         locks = transactions.locks();
+        visibleSchema = transactions.visibleSchema();
+        this.planning = planning;
         this.schema = schema;
         atStart = guard.ownDefinitions();
         this.plan = plan;
@@ -89,13 +97,23 @@ final class RunLocks implements OnDemandLocks {
         }
     }
 
+    @Override
+    public @Nullable UnaryOperator<ConstraintChecks.Pending> replanning() {
+        if (guard.ownDefinitions().equals(atStart)) {
+            return null;
+        }
+        return new CheckReplanner(visibleSchema.schema(), planning)::withNewPartitions;
+    }
+
     private void lockForKey(
             TableDescriptor table, Supplier<List<TableDescriptor>> storing, TableLockMode mode) {
         Lock first = new Lock(table.oid(), mode);
         if (!canRestart || admittedForKeys.contains(first)) {
             return;
         }
-        List<TableDescriptor> tables = storing.get();
+        // The transaction already holds the partitions that the statement has created.
+        List<TableDescriptor> tables =
+                storing.get().stream().filter(each -> schema.table(each.oid()) != null).toList();
         List<Lock> wanted = new ArrayList<>(List.of(first));
         if (table.isPartitioned()) {
             tables.forEach(each -> wanted.add(new Lock(each.oid(), mode)));

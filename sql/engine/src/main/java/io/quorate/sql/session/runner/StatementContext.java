@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
+import io.quorate.sql.exec.constraint.CheckReplanner;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.OnDemandLocks;
@@ -150,13 +151,19 @@ public final class StatementContext implements AutoCloseable {
         return new StatementContext(functions, workspaces, this, current, running);
     }
 
-    StatementContext running(CompiledPlan admitted, boolean canRestart) {
+    StatementContext running(
+            CompiledPlan admitted, boolean canRestart, CheckReplanner.Planning planning) {
         plan = admitted;
         writerId().beforeReading(transaction(), admitted);
         if (admitted.physical().writes()) {
             hasListedWriter = writerId().beginWrite();
             runLocks =
-                    new RunLocks(functions.session().transactions(), schema, admitted, canRestart);
+                    new RunLocks(
+                            functions.session().transactions(),
+                            planning,
+                            schema,
+                            admitted,
+                            canRestart);
         }
         return this;
     }

@@ -347,7 +347,8 @@ public final class StatementRunner {
                                 checks.stream()
                                         .map(new CheckReplanner(schema, planning)::current)
                                         .toList();
-                        current.forEach(new RunLocks(transactions, schema, null, true)::lock);
+                        current.forEach(
+                                new RunLocks(transactions, planning, schema, null, true)::lock);
                         DeferredChecker.check(current, context.execution(NO_PARAMETERS));
                         return true;
                     }
@@ -575,7 +576,7 @@ public final class StatementRunner {
     StatementContext contextOf(Admitted admitted, @Nullable StatementContext parent) {
         return new StatementContext(
                         functions, workspaces, parent, admitted.schema(), admitted.transaction())
-                .running(admitted.plan(), admitted.canRestart());
+                .running(admitted.plan(), admitted.canRestart(), planning);
     }
 
     /// @param commitsItself whether no later statement could make up for a deferred constraint

@@ -17,6 +17,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Carries pending checks of foreign keys over to a changed schema that still has their constraints. A check's own table
@@ -34,6 +35,7 @@ public final class CheckReplanner {
     private final Map<Long, ChangedTable> planned = new HashMap<>();
     private final IdentityHashMap<TableDescriptor, Boolean> outdated = new IdentityHashMap<>();
     private final IdentityHashMap<ReferencedPartitions, Boolean> changed = new IdentityHashMap<>();
+    private final IdentityHashMap<ChangedTable, Boolean> grown = new IdentityHashMap<>();
     private final IdentityHashMap<ChangedTable, Set<Long>> detached = new IdentityHashMap<>();
 
     public CheckReplanner(Schema schema, Planning planning) {
@@ -65,9 +67,37 @@ public final class CheckReplanner {
     }
 
     public Pending current(Pending check) {
-        if (!isOutdated(check)) {
-            return check;
+        return isOutdated(check) ? replanned(check) : check;
+    }
+
+    /// The check of a running statement, extended to the partitions that its triggers have added to the key's other table.
+    public Pending withNewPartitions(Pending check) {
+        boolean hasNewPartitions =
+                switch (check) {
+                    case Referring each -> haveChanged(each.reference().partitions());
+                    case Gone each ->
+                            grown.computeIfAbsent(each.dependent().table(), this::hasNewLeaves);
+                    case Distinct _ -> false;
+                };
+        return hasNewPartitions && schema.tableWithPart(check.constraintOid()) != null
+                ? replanned(check)
+                : check;
+    }
+
+    private boolean hasNewLeaves(ChangedTable referring) {
+        TableDescriptor root = schema.table(referring.rows().table().oid());
+        if (root == null || !root.isPartitioned()) {
+            return false;
         }
+        Set<Long> known =
+                referring.keys().tables().stream()
+                        .map(TableDescriptor::oid)
+                        .collect(Collectors.toSet());
+        return Hierarchy.tree(root, schema).stream()
+                .anyMatch(each -> !each.isPartitioned() && !known.contains(each.oid()));
+    }
+
+    private Pending replanned(Pending check) {
         TableDescriptor before = check.table().rows().table();
         ChangedTable table =
                 planned.computeIfAbsent(before.oid(), oid -> planning.constraintsOf(oid, schema));

@@ -150,7 +150,7 @@ public final class ConstraintChecks {
 
     /// A check and its position among the triggers.
     static final class Queued {
-        final Pending check;
+        Pending check;
 
         /// The number of the first event of the [TriggerQueue] that follows it.
         long position;

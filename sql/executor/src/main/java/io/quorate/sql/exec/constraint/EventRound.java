@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Queued checks and AFTER triggers, merged into firing order. What their referential actions queue forms the next round.
@@ -68,6 +69,10 @@ public final class EventRound {
         List<Pending> removed = new ArrayList<>();
         checks.removeIf(each -> isRemoved.test(each.check) && removed.add(each.check));
         return removed;
+    }
+
+    public void replaceChecks(UnaryOperator<Pending> replacement) {
+        checks.forEach(each -> each.check = replacement.apply(each.check));
     }
 
     public void forEachCheck(Consumer<Pending> action) {

@@ -7,14 +7,17 @@ import io.quorate.sql.exec.constraint.ConstraintChecks.Pending;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.constraint.EventRound;
 import io.quorate.sql.exec.constraint.TriggerQueue;
+import io.quorate.sql.exec.expression.PlanCompiler;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.TriggerHost;
+import io.quorate.sql.plan.PlanNode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /// Runs a statement's queued checks, referential actions and AFTER triggers in PostgreSQL's order: row by row, and by name
 /// within a row. The checks between two triggers run as one batch.
@@ -80,6 +83,7 @@ public final class AfterEvents implements EventRound.Handler {
         DeferredChecks later = frame.context().deferred();
         List<Pending> last = new ArrayList<>();
         for (EventRound round = checks.nextRound(); round != null; round = checks.nextRound()) {
+            replan(round);
             if (later != null) {
                 round.deferTo(later);
             } else {
@@ -91,6 +95,23 @@ public final class AfterEvents implements EventRound.Handler {
         last.forEach(checker::expect);
         last.forEach(checker::reach);
         checker.flush();
+    }
+
+    /// Extends a round's checks to the partitions that the statement's triggers have added.
+    @SuppressWarnings("ReferenceEquality")
+    private void replan(EventRound round) {
+        UnaryOperator<Pending> replanning = frame.context().onDemandLocks().replanning();
+        if (replanning == null) {
+            return;
+        }
+        Set<PlanNode.ChangedTable> compiled = Collections.newSetFromMap(new IdentityHashMap<>());
+        round.replaceChecks(check -> {
+            Pending extended = replanning.apply(check);
+            if (extended != check && compiled.add(extended.table())) {
+                frame.run().addEvaluators(PlanCompiler.compile(extended.table()));
+            }
+            return extended;
+        });
     }
 
     @Override

@@ -94,6 +94,17 @@ public final class PlanCompiler {
                 compiler.rowByRow.isEmpty() ? Set.of() : compiler.rowByRow);
     }
 
+    /// The expressions of a table's constraints and referential actions.
+    public static Evaluators compile(PlanNode.ChangedTable table) {
+        PlanCompiler compiler = new PlanCompiler().table(table);
+        return new Evaluators(
+                compiler.compiled,
+                new Batching(),
+                compiler.callsVolatileRoutine,
+                compiler.dependsOnTiming(),
+                Set.of());
+    }
+
     public static Evaluators compile(ConversionPlan conversion) {
         PlanCompiler compiler = new PlanCompiler();
         compiler.scalars(conversion.columns());

@@ -46,6 +46,18 @@ public final class Evaluators {
         return batching;
     }
 
+    /// A copy that also has the expressions of another plan, which are not batched.
+    Evaluators with(Evaluators other) {
+        IdentityHashMap<Scalar, Evaluator> both = new IdentityHashMap<>(other.compiled);
+        both.putAll(compiled);
+        return new Evaluators(
+                both,
+                batching,
+                callsVolatileRoutine || other.callsVolatileRoutine,
+                dependsOnTiming || other.dependsOnTiming,
+                rowByRow);
+    }
+
     Evaluator of(Scalar scalar) {
         return Check.present(
                 compiled.get(scalar), "a plan's expressions are compiled before it runs");

@@ -2,8 +2,10 @@ package io.quorate.sql.exec.runtime;
 
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.plan.PlanNode;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
-/// Takes the table locks that only a statement's rows can choose. Both methods ask for a restart if the plan no longer fits
+/// Takes the table locks that only a statement's rows can choose. Locking asks for a restart if the plan no longer fits
 /// the tables.
 public interface OnDemandLocks {
     /// For a run whose tables were all locked before it began.
@@ -21,4 +23,9 @@ public interface OnDemandLocks {
 
     /// Before a check or action runs. That of a foreign key locks the key's other table.
     void lock(ConstraintChecks.Pending check);
+
+    /// Extends checks to the partitions that the statement's triggers have added so far. Null if they have changed no definition.
+    default @Nullable UnaryOperator<ConstraintChecks.Pending> replanning() {
+        return null;
+    }
 }

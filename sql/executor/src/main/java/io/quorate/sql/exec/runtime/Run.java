@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Run {
 
     private final ExecutionContext context;
-    private final Evaluators evaluators;
+    private Evaluators evaluators;
     private final OperatorFactory operators;
     private final ConstraintChecks checks;
     private final @Nullable SeveralChanges several;
@@ -57,6 +57,11 @@ public final class Run {
                 operators,
                 new ConstraintChecks(context.deferred()),
                 several);
+    }
+
+    /// Adds the expressions of checks that were planned again during the run.
+    public void addEvaluators(Evaluators more) {
+        evaluators = evaluators.with(more);
     }
 
     Evaluators evaluators() {
