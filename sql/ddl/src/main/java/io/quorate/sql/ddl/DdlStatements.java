@@ -30,6 +30,7 @@ import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
+import io.quorate.sql.ddl.type.CompositeIndexes;
 import io.quorate.sql.ddl.type.RowTypeUsers;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectStatement;
@@ -67,23 +68,28 @@ public final class DdlStatements {
 
     /// Runs a statement on tables, other objects or roles, or ADMIN UPGRADE. Returns the command tag.
     public String run(Statement statement, DdlStatementSession session) {
-        return keepingRowTypes(
-                session,
-                () ->
-                        switch (statement) {
-                            case RoleStatement role -> alterRoles(role, session);
-                            case UtilityStatement.UpgradePartitions _ -> {
-                                PartitionUpgrade.pending(session)
-                                        .forEach(table ->
-                                                PartitionUpgrade.runOnCommand(table, session));
-                                yield PartitionUpgrade.COMMAND;
-                            }
-                            case UtilityStatement.UpgradeCatalog _ -> {
-                                new DefinitionUpgrade(schemas, session).run();
-                                yield "ADMIN UPGRADE CATALOG";
-                            }
-                            default -> authorized(statement, session);
-                        });
+        Schema before = session.changes().known();
+        String tag =
+                keepingRowTypes(
+                        session,
+                        () ->
+                                switch (statement) {
+                                    case RoleStatement role -> alterRoles(role, session);
+                                    case UtilityStatement.UpgradePartitions _ -> {
+                                        PartitionUpgrade.pending(session)
+                                                .forEach(table ->
+                                                        PartitionUpgrade.runOnCommand(
+                                                                table, session));
+                                        yield PartitionUpgrade.COMMAND;
+                                    }
+                                    case UtilityStatement.UpgradeCatalog _ -> {
+                                        new DefinitionUpgrade(schemas, session).run();
+                                        yield "ADMIN UPGRADE CATALOG";
+                                    }
+                                    default -> authorized(statement, session);
+                                });
+        new CompositeIndexes(ddl.rebuilds(), session).rebuildSince(before);
+        return tag;
     }
 
     /// Runs a statement, then updates what uses the row types of the tables that it changed.

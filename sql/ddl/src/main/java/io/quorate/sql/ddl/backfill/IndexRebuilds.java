@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.backfill;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
@@ -54,6 +55,17 @@ public final class IndexRebuilds {
         } else {
             throw dropped(name);
         }
+    }
+
+    /// Rebuilds an index with expressions or a predicate, whose table the caller has locked. No foreign key refers to such an
+    /// index, so only the pending checks of its own constraint are in the way (55006).
+    public void recompute(long tableOid, IndexDescriptor index, DdlSession session) {
+        TableDescriptor table =
+                Check.present(session.changes().known().table(tableOid), "it is locked");
+        if (index.deferral().isDeferrable()) {
+            session.refusePending(table, "REINDEX");
+        }
+        rebuildSecondary(table, each -> each.oid() == index.oid(), session);
     }
 
     /// Rebuilds an index with another number of buckets.

@@ -8,6 +8,7 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.parse.print.AstPrinter;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -79,6 +80,19 @@ public final class StoredExpressions {
 
     public static boolean namesColumn(String sql, String column) {
         return columns(Parser.parseExpression(sql)).contains(column);
+    }
+
+    /// Whether a bound expression reads the whole row of its table.
+    public static boolean readsOwnRow(String sql) {
+        List<BoundSql.OwnRow> found = new ArrayList<>();
+        Trees.walk(
+                Parser.parseExpression(sql),
+                node -> {
+                    if (BoundSql.read(node) instanceof BoundSql.OwnRow row) {
+                        found.add(row);
+                    }
+                });
+        return !found.isEmpty();
     }
 
     public static String withColumnRenamed(String sql, String from, String to) {

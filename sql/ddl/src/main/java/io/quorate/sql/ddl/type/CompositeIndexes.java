@@ -1,0 +1,184 @@
+package io.quorate.sql.ddl.type;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.PersistentTreeMap;
+import io.quorate.common.internal.PersistentTreeMap.Change;
+import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.OperatorDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor.Use;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.backfill.IndexRebuilds;
+import io.quorate.sql.ddl.schema.DdlLock;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Rebuilds the indexes that compute with a composite or row type whose attributes were added or dropped. The rows stay as they
+/// are, but `p IS NULL` may have another value for them. Searches would then miss rows, and deletions would miss entries.
+public final class CompositeIndexes {
+    /// The classes of SQLSTATE that blame an index's expressions or the rows, and not the transaction or the cluster.
+    private static final Set<String> DEFINITION_ERRORS =
+            Set.of("0A", "20", "21", "22", "23", "2F", "42", "P0");
+
+    private final IndexRebuilds rebuilds;
+    private final DdlSession session;
+
+    /// The oids of the changed types, and of the routines and operators that use them.
+    private final Set<Long> affected = new HashSet<>();
+
+    private final Deque<CatalogObject> unvisited = new ArrayDeque<>();
+
+    public CompositeIndexes(IndexRebuilds rebuilds, DdlSession session) {
+        this.rebuilds = rebuilds;
+        this.session = session;
+    }
+
+    /// Runs after [RowTypeUsers#update], when all descriptors embed the new types.
+    ///
+    /// @param before the schema as the statement found it
+    public void rebuildSince(Schema before) {
+        Schema after = session.changes().known();
+        if (after == before) {
+            return;
+        }
+        addChanged(before.objects().types(), after.objects().types(), TypeDescriptor::type);
+        addChanged(
+                before.objects().tables(),
+                after.objects().tables(),
+                table -> table.rowType().type());
+        addChanged(
+                before.objects().views(), after.objects().views(), view -> view.rowType().type());
+        for (TableDescriptor table : findUsers(after)) {
+            for (IndexDescriptor index : table.secondary()) {
+                if (isStale(index, table, after)) {
+                    rebuild(index, table);
+                }
+            }
+        }
+    }
+
+    private <T extends CatalogObject> void addChanged(
+            PersistentTreeMap<Long, T> before,
+            PersistentTreeMap<Long, T> after,
+            Function<T, SqlType> typeOf) {
+        for (Change<Long, T> change : after.changesSince(before)) {
+            T old = change.before();
+            T now = change.after();
+            if (old != null
+                    && now != null
+                    && !haveSameAttributes(typeOf.apply(old), typeOf.apply(now))) {
+                add(now);
+            }
+        }
+    }
+
+    private void add(CatalogObject object) {
+        if (affected.add(object.oid())) {
+            unvisited.add(object);
+        }
+    }
+
+    private static boolean haveSameAttributes(SqlType old, SqlType now) {
+        if (old.fields().size() != now.fields().size()) {
+            return false;
+        }
+        for (int i = 0; i < old.fields().size(); i++) {
+            SqlType.Field field = old.fields().get(i);
+            SqlType.Field counterpart = now.fields().get(i);
+            if (field.number() != counterpart.number()
+                    || !haveSameAttributes(field.type(), counterpart.type())) {
+                return false;
+            }
+        }
+        return old.element() == null
+                || now.element() == null
+                || haveSameAttributes(old.element(), now.element());
+    }
+
+    /// Completes [#affected], and returns the tables that may refer to any of it.
+    private List<TableDescriptor> findUsers(Schema schema) {
+        Map<Long, TableDescriptor> tables = new TreeMap<>();
+        while (!unvisited.isEmpty()) {
+            Cancellation.step();
+            CatalogObject object = unvisited.remove();
+            if (object instanceof TableDescriptor table) {
+                tables.put(table.oid(), table);
+            }
+            for (CatalogObject user : schema.referrersOf(object)) {
+                if (user instanceof TableDescriptor table) {
+                    tables.put(table.oid(), table);
+                } else if ((user instanceof RoutineDescriptor || user instanceof OperatorDescriptor)
+                        && includesAffected(Uses.of(user, schema))) {
+                    add(user);
+                }
+            }
+        }
+        return List.copyOf(tables.values());
+    }
+
+    private boolean isStale(IndexDescriptor index, TableDescriptor table, Schema schema) {
+        for (ColumnDescriptor column : table.columns()) {
+            String sql = column.defaultSql();
+            if (sql != null
+                    && column.isHidden()
+                    && index.isAbout(column.id())
+                    && (includesAffected(Uses.of(sql, schema)) || readsAffected(sql, table))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean includesAffected(Set<Use> uses) {
+        return uses.stream().anyMatch(use -> affected.contains(use.object()));
+    }
+
+    private boolean readsAffected(String sql, TableDescriptor table) {
+        if (affected.contains(table.oid()) && StoredExpressions.readsOwnRow(sql)) {
+            return true;
+        }
+        return table.visibleColumns().stream()
+                .anyMatch(column ->
+                        isAffected(column.type())
+                                && StoredExpressions.namesColumn(sql, column.name()));
+    }
+
+    private boolean isAffected(@Nullable SqlType type) {
+        return type != null && (affected.contains((long) type.oid()) || isAffected(type.element()));
+    }
+
+    /// PostgreSQL changes the type whatever becomes of an index, and a migration may repair a function in its next statement.
+    /// So an index that cannot be built keeps its entries.
+    private void rebuild(IndexDescriptor index, TableDescriptor table) {
+        session.changes().lock(DdlLock.ALTER, table);
+        try {
+            rebuilds.recompute(table.oid(), index, session);
+        } catch (QuorateException failure) {
+            if (failure.code() != ErrorCode.OBJECT_IN_USE
+                    && !DEFINITION_ERRORS.contains(failure.sqlState().substring(0, 2))) {
+                throw failure;
+            }
+            session.warn(
+                    "01000",
+                    "index \"%s\" is out of date and needs REINDEX: %s"
+                            .formatted(index.name(), failure.message()));
+        }
+    }
+}
