@@ -9,7 +9,6 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Implication;
 import io.quorate.sql.algebra.Rel.JoinKind;
-import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.bind.query.ExpressionBinder;
 import io.quorate.sql.bind.query.FromBinder;
 import io.quorate.sql.bind.query.QueryBinder;
@@ -94,21 +93,6 @@ final class ConflictBinder {
             throw new QuorateException(
                     ErrorCode.WRONG_OBJECT_TYPE,
                     "ON CONFLICT DO UPDATE not supported with exclusion constraints");
-        }
-        TableTree tree = changed.tree();
-        // Without a target, the unique indexes that only a partition has decide too.
-        Stream<IndexDescriptor> ofPartitions =
-                target != null || tree == null
-                        ? Stream.empty()
-                        : tree.members().stream()
-                                .flatMap(member -> member.table().indexes().stream());
-        if (Stream.concat(arbiters.stream(), ofPartitions)
-                .anyMatch(index -> index.deferral().isDeferrable())) {
-            throw Errors.error(
-                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                    "ON CONFLICT does not support deferrable unique constraints/exclusion constraints"
-                            + " as arbiters",
-                    0);
         }
         if (target instanceof ConflictTarget.Constraint && changed.named() == table) {
             // The columns of the other form are read by naming them.

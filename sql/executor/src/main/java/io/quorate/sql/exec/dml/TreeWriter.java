@@ -200,6 +200,7 @@ final class TreeWriter implements TableWriter {
                         : member.table().validIndexes().stream()
                                 .filter(index ->
                                         index.isExclusion()
+                                                || index.deferral().isDeferrable()
                                                 || (index.unique() && !index.columnIds().isEmpty()))
                                 .toList();
         return writerOf(member).arbiters(indexes, key, indexed(member, row));

@@ -27,6 +27,7 @@ import io.quorate.txn.internal.StatementAccess;
 import io.quorate.txn.internal.UpsertLocks;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -46,7 +47,13 @@ import org.jspecify.annotations.Nullable;
 /// DO NOTHING locks nothing of a row that it skips, but waits for an open transaction that has changed that row.
 public final class UpsertOperator extends ChangeOperator {
     /// A row to be inserted, and the indexes that could refuse it.
-    private record Proposal(ByteSlice key, @Nullable Object[] row, List<Arbiter> arbiters) {}
+    ///
+    /// @param meetsDeferrable whether a deferrable arbiter follows these, which is an error unless one of them has the row
+    private record Proposal(
+            ByteSlice key,
+            @Nullable Object[] row,
+            List<Arbiter> arbiters,
+            boolean meetsDeferrable) {}
 
     private final Operator input;
     private final PlanNode.Insert node;
@@ -138,7 +145,21 @@ public final class UpsertOperator extends ChangeOperator {
 
     private Proposal proposal(TableWriter writer, @Nullable Object[] row) {
         ByteSlice key = writer.newKey(row);
-        return new Proposal(key, row, writer.arbiters(conflict, key, row));
+        List<Arbiter> arbiters = writer.arbiters(conflict, key, row);
+        for (Arbiter arbiter : arbiters) {
+            if (arbiter.index().deferral().isDeferrable()) {
+                return new Proposal(key, row, beforeDeferrable(arbiters), true);
+            }
+        }
+        return new Proposal(key, row, arbiters, false);
+    }
+
+    /// PostgreSQL asks the indexes in the order of their creation, and fails at the first deferrable one.
+    private static List<Arbiter> beforeDeferrable(List<Arbiter> arbiters) {
+        return arbiters.stream()
+                .sorted(Comparator.comparingLong(each -> each.index().oid()))
+                .takeWhile(each -> !each.index().deferral().isDeferrable())
+                .toList();
     }
 
     private void carryOut(List<Proposal> batch, TableWriter writer) {
@@ -338,7 +359,11 @@ public final class UpsertOperator extends ChangeOperator {
     }
 
     private void insert(Proposal proposal, TableWriter writer) {
-
+        if (proposal.meetsDeferrable()) {
+            throw new QuorateException(
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters");
+        }
         List<IndexDescriptor> absent =
                 node.table().members() == null
                         ? conflict.arbiters()
