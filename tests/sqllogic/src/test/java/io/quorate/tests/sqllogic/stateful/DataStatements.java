@@ -123,9 +123,8 @@ final class DataStatements {
                         doNothing(60));
     }
 
-    /// Quorate refuses a deferrable arbiter at once, PostgreSQL only when a row reaches it.
     private String doNothing(int percent) {
-        return sql.maybe(table.hasDeferrableKey() ? 0 : percent, " ON CONFLICT DO NOTHING");
+        return sql.maybe(percent, " ON CONFLICT DO NOTHING");
     }
 
     private String onConflict() {
