@@ -111,9 +111,12 @@ public final class IndexRebuilds {
                         .allMatch(each -> each.state() == IndexDescriptor.State.VALID)) {
                     rebuilt = IndexCollations.withCurrentClasses(rebuilt, table, session);
                 }
-                new Backfill(session).index(table.withIndex(rebuilt), rebuilt);
+                // The expressions of other indexes may fail.
+                TableDescriptor alone =
+                        table.withSecondary(List.of(rebuilt)).withoutUnusedColumns();
+                new Backfill(session).index(alone, rebuilt);
                 if (rebuilt.isExclusion()) {
-                    Backfill.checkExclusion(table, rebuilt, session);
+                    Backfill.checkExclusion(alone, rebuilt, session);
                 }
                 indexes.add(rebuilt);
             } else {
