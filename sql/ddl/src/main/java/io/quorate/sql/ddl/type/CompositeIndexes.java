@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Rebuilds the indexes that compute with a composite or row type whose attributes were added or dropped. The rows stay as they
@@ -40,7 +41,7 @@ public final class CompositeIndexes {
     private final IndexRebuilds rebuilds;
     private final DdlSession session;
 
-    /// The oids of the changed types, and of the routines and operators that use them.
+    /// The oids of the changed types or functions, and of the routines and operators that use them.
     private final Set<Long> affected = new HashSet<>();
 
     private final Deque<CatalogObject> unvisited = new ArrayDeque<>();
@@ -67,11 +68,65 @@ public final class CompositeIndexes {
                 before.objects().views(), after.objects().views(), view -> view.rowType().type());
         for (TableDescriptor table : findUsers(after)) {
             for (IndexDescriptor index : table.secondary()) {
-                if (isStale(index, table, after)) {
+                if (computesWith(affected::contains, index, table, after)) {
                     rebuild(index, table);
                 }
             }
         }
+    }
+
+    /// Runs after CREATE OR REPLACE FUNCTION. A migration may change a type and then adapt a function to keep its results, when
+    /// the index has already been rebuilt with the old body. Indexes without composite types cannot be in that state.
+    ///
+    /// @param before the schema as the statement found it
+    public void rebuildCallersSince(Schema before) {
+        Schema after = session.changes().known();
+        for (Change<Long, RoutineDescriptor> change :
+                after.objects().routines().changesSince(before.objects().routines())) {
+            RoutineDescriptor old = change.before();
+            RoutineDescriptor now = change.after();
+            if (old != null && now != null && !old.body().equals(now.body())) {
+                add(now);
+            }
+        }
+        LongPredicate isComposite = oid -> usesComposite(oid, List.of(before, after));
+        for (TableDescriptor table : findUsers(after)) {
+            for (IndexDescriptor index : table.secondary()) {
+                if (computesWith(affected::contains, index, table, after)
+                        && computesWith(isComposite, index, table, after)) {
+                    rebuild(index, table);
+                }
+            }
+        }
+    }
+
+    /// Whether the object is a type with attributes, or a routine or operator that reaches one in any of the schemas.
+    private static boolean usesComposite(long oid, List<Schema> schemas) {
+        Set<Long> seen = new HashSet<>(Set.of(oid));
+        Deque<Long> pending = new ArrayDeque<>(seen);
+        while (!pending.isEmpty()) {
+            Cancellation.step();
+            long next = pending.remove();
+            for (Schema schema : schemas) {
+                TypeDescriptor type = schema.typeOrRowType(next);
+                if (type != null && hasAttributes(type.type())) {
+                    return true;
+                }
+                CatalogObject object = schema.object(next);
+                if (object instanceof RoutineDescriptor || object instanceof OperatorDescriptor) {
+                    for (Use use : Uses.of(object, schema)) {
+                        if (seen.add(use.object())) {
+                            pending.add(use.object());
+                        }
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasAttributes(@Nullable SqlType type) {
+        return type != null && (type.hasKnownFields() || hasAttributes(type.element()));
     }
 
     private <T extends CatalogObject> void addChanged(
@@ -125,7 +180,7 @@ public final class CompositeIndexes {
                 if (user instanceof TableDescriptor table) {
                     tables.put(table.oid(), table);
                 } else if ((user instanceof RoutineDescriptor || user instanceof OperatorDescriptor)
-                        && includesAffected(Uses.of(user, schema))) {
+                        && includes(affected::contains, Uses.of(user, schema))) {
                     add(user);
                 }
             }
@@ -133,35 +188,37 @@ public final class CompositeIndexes {
         return List.copyOf(tables.values());
     }
 
-    private boolean isStale(IndexDescriptor index, TableDescriptor table, Schema schema) {
+    /// Whether the expressions or the predicate of an index use an object whose oid matches.
+    private static boolean computesWith(
+            LongPredicate oids, IndexDescriptor index, TableDescriptor table, Schema schema) {
         for (ColumnDescriptor column : table.columns()) {
             String sql = column.defaultSql();
             if (sql != null
                     && column.isHidden()
                     && index.isAbout(column.id())
-                    && (includesAffected(Uses.of(sql, schema)) || readsAffected(sql, table))) {
+                    && (includes(oids, Uses.of(sql, schema)) || readsType(oids, sql, table))) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean includesAffected(Set<Use> uses) {
-        return uses.stream().anyMatch(use -> affected.contains(use.object()));
+    private static boolean includes(LongPredicate oids, Set<Use> uses) {
+        return uses.stream().anyMatch(use -> oids.test(use.object()));
     }
 
-    private boolean readsAffected(String sql, TableDescriptor table) {
-        if (affected.contains(table.oid()) && StoredExpressions.readsOwnRow(sql)) {
+    private static boolean readsType(LongPredicate oids, String sql, TableDescriptor table) {
+        if (oids.test(table.oid()) && StoredExpressions.readsOwnRow(sql)) {
             return true;
         }
         return table.visibleColumns().stream()
                 .anyMatch(column ->
-                        isAffected(column.type())
+                        matches(oids, column.type())
                                 && StoredExpressions.namesColumn(sql, column.name()));
     }
 
-    private boolean isAffected(@Nullable SqlType type) {
-        return type != null && (affected.contains((long) type.oid()) || isAffected(type.element()));
+    private static boolean matches(LongPredicate oids, @Nullable SqlType type) {
+        return type != null && (oids.test(type.oid()) || matches(oids, type.element()));
     }
 
     /// PostgreSQL changes the type whatever becomes of an index, and a migration may repair a function in its next statement.
