@@ -1,8 +1,10 @@
 package io.quorate.sql.session.runner;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
@@ -21,9 +23,12 @@ import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +50,17 @@ final class RunLocks implements OnDemandLocks {
     /// A partitioned table stands for all its partitions.
     private final Set<Lock> admittedForKeys = new HashSet<>();
 
+    /// The tables that replanned checks and actions may reach, by oid.
+    private final Map<Long, TableDescriptor> replannedTables = new TreeMap<>();
+
+    /// The referring tables that have passed [#requireSearchable].
+    private final Set<TableKeys> searchable = new HashSet<>();
+
+    private @Nullable UnaryOperator<ConstraintChecks.Pending> replanning;
+
+    /// The definitions that `replanning` goes by.
+    private SchemaGuard.OwnDefinitions lastSeen;
+
     /// @param plan null for deferred checks
     /// @param canRestart see [RowStatement#canRestart]
     RunLocks(
@@ -60,6 +76,7 @@ final class RunLocks implements OnDemandLocks {
         this.planning = planning;
         this.schema = schema;
         atStart = guard.ownDefinitions();
+        lastSeen = atStart;
         this.plan = plan;
         this.canRestart = canRestart;
     }
@@ -91,6 +108,9 @@ final class RunLocks implements OnDemandLocks {
                             TableLockMode.ROW_SHARE);
             case ConstraintChecks.Gone row -> {
                 TableKeys referring = row.dependent().table().keys();
+                if (!replannedTables.isEmpty() && searchable.add(referring)) {
+                    referring.tables().forEach(each -> requireSearchable(each, referring.table()));
+                }
                 lockForKey(referring.table(), referring::tables, PlanLocks.modeOf(row.action()));
             }
             case ConstraintChecks.Distinct _ -> {}
@@ -99,10 +119,43 @@ final class RunLocks implements OnDemandLocks {
 
     @Override
     public @Nullable UnaryOperator<ConstraintChecks.Pending> replanning() {
-        if (guard.ownDefinitions().equals(atStart)) {
-            return null;
+        SchemaGuard.OwnDefinitions now = guard.ownDefinitions();
+        if (!now.equals(lastSeen)) {
+            replanning =
+                    new CheckReplanner(visibleSchema.schema(), this::replan)::withNewPartitions;
         }
-        return new CheckReplanner(visibleSchema.schema(), planning)::withNewPartitions;
+        lastSeen = now;
+        return replanning;
+    }
+
+    Collection<TableDescriptor> replannedTables() {
+        return replannedTables.values();
+    }
+
+    private PlanNode.ChangedTable replan(long table, Schema changed) {
+        PlanNode.ChangedTable planned = planning.constraintsOf(table, changed);
+        planned.keys().reached().forEach(each -> replannedTables.put(each.oid(), each));
+        // A partitioned table now stands for more partitions.
+        admittedForKeys.clear();
+        return planned;
+    }
+
+    /// Refuses a committed table that the statement itself has attached to a referring one. Until then, others could add rows to it
+    /// without locking the referenced keys, and the statement's snapshot would miss those.
+    private void requireSearchable(TableDescriptor table, TableDescriptor root) {
+        TableDescriptor bound = schema.table(table.oid());
+        boolean wasCovered =
+                bound != null
+                        && Hierarchy.lineage(bound, schema).stream()
+                                .anyMatch(each -> each.oid() == root.oid());
+        if (!wasCovered && active.hasChanged(table) && guard.isCommitted(table)) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_IN_USE,
+                            "cannot attach table \""
+                                    + table.name()
+                                    + "\" inside a statement that changes the keys it refers to")
+                    .withHint("Attach it before the statement.");
+        }
     }
 
     private void lockForKey(

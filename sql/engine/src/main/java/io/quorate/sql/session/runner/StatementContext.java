@@ -21,6 +21,7 @@ import io.quorate.sql.session.transaction.WriterId;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.InternalTransaction.Nesting;
 import io.quorate.txn.internal.TxnStatement.InternalView;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -183,7 +184,12 @@ public final class StatementContext implements AutoCloseable {
 
     /// The tables that its plan writes, whose definitions the functions that it calls must leave alone.
     public List<TableDescriptor> changedTables() {
-        return plan == null ? List.of() : plan.physical().changedTables();
+        List<TableDescriptor> tables =
+                new ArrayList<>(plan == null ? List.of() : plan.physical().changedTables());
+        if (runLocks instanceof RunLocks running) {
+            tables.addAll(running.replannedTables());
+        }
+        return tables;
     }
 
     /// Puts the statement aside while a function runs others. The result resumes it.

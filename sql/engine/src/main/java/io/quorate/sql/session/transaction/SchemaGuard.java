@@ -223,6 +223,11 @@ public final class SchemaGuard {
         return newest.objects(temporary.database()).sequences().get(bound.oid());
     }
 
+    /// Whether other sessions know the table.
+    public boolean isCommitted(TableDescriptor table) {
+        return schemas.catalog().table(table.oid()) != null;
+    }
+
     /// Whether this schema is the node's newest, and leased.
     public boolean isNewest(Schema bound) {
         return schemas.leases().isLeased(bound.catalog());
@@ -408,7 +413,7 @@ public final class SchemaGuard {
         return holdsIn(now, bound, plan, atStart)
                 && (now.version() == bound.version()
                         || !plan.triggers().exist()
-                        || active.changesSchema()
+                        || atStart.shared() != null
                         || now.objects(temporary.database())
                                 .routines()
                                 .changesSince(

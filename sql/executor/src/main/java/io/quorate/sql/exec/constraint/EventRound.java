@@ -25,7 +25,8 @@ public final class EventRound {
 
     /// Receives the events of a round.
     public interface Handler {
-        void check(Pending check);
+        /// @param rest has the checks that follow it
+        void check(Pending check, EventRound rest);
 
         void fire(TriggerCall call);
 
@@ -99,7 +100,7 @@ public final class EventRound {
                 number,
                 each -> {
                     endChangesBefore(each.position, handler);
-                    handler.check(each.check);
+                    handler.check(each.check, this);
                 });
         endChangesBefore(number, handler);
     }

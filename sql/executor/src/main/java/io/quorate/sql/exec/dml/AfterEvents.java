@@ -18,6 +18,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a statement's queued checks, referential actions and AFTER triggers in PostgreSQL's order: row by row, and by name
 /// within a row. The checks between two triggers run as one batch.
@@ -25,6 +26,9 @@ public final class AfterEvents implements EventRound.Handler {
     private final Frame frame;
     private final ConstraintChecks checks;
     private final ConstraintChecker checker;
+
+    /// What the remaining checks of the round were last extended by.
+    private @Nullable UnaryOperator<Pending> applied;
 
     private AfterEvents(Frame frame) {
         this.frame = frame;
@@ -101,6 +105,7 @@ public final class AfterEvents implements EventRound.Handler {
     @SuppressWarnings("ReferenceEquality")
     private void replan(EventRound round) {
         UnaryOperator<Pending> replanning = frame.context().onDemandLocks().replanning();
+        applied = replanning;
         if (replanning == null) {
             return;
         }
@@ -115,8 +120,20 @@ public final class AfterEvents implements EventRound.Handler {
     }
 
     @Override
-    public void check(Pending check) {
-        checker.reach(check);
+    @SuppressWarnings("ReferenceEquality")
+    public void check(Pending check, EventRound rest) {
+        // An earlier trigger of this round may have added partitions too.
+        UnaryOperator<Pending> replanning = frame.context().onDemandLocks().replanning();
+        Pending extended =
+                replanning == null || replanning == applied ? check : replanning.apply(check);
+        if (extended != check) {
+            frame.run().addEvaluators(PlanCompiler.compile(extended.table()));
+            replan(rest);
+            List<Pending> remaining = new ArrayList<>(List.of(extended));
+            rest.forEachCheck(remaining::add);
+            checker.expectInstead(remaining);
+        }
+        checker.reach(extended);
     }
 
     @Override

@@ -88,6 +88,14 @@ final class ConstraintChecker {
         }
     }
 
+    /// Replaces the checks that are not reached yet by the same ones with newer plans.
+    void expectInstead(List<Pending> checks) {
+        upcoming.clear();
+        foundAhead.clear();
+        gone.clear();
+        checks.stream().filter(check -> !(check instanceof Distinct)).forEach(this::expect);
+    }
+
     /// Runs the next check, or adds it to the batch.
     void reach(Pending check) {
         switch (check) {

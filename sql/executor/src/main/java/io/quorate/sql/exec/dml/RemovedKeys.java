@@ -66,6 +66,12 @@ final class RemovedKeys {
         queue.add(change);
     }
 
+    /// Removes all keys, and the rows that were read ahead for them.
+    void clear() {
+        endBatch();
+        queue.subList(current, queue.size()).clear();
+    }
+
     /// The rows that refer to the first key now. Null if the caller has to search for them.
     @Nullable Group rowsOfFirst() {
         if (batch != null && !applyWrites(batch)) {

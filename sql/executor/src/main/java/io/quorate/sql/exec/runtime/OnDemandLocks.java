@@ -25,6 +25,7 @@ public interface OnDemandLocks {
     void lock(ConstraintChecks.Pending check);
 
     /// Extends checks to the partitions that the statement's triggers have added so far. Null if they have changed no definition.
+    /// The result is the same object until they change another.
     default @Nullable UnaryOperator<ConstraintChecks.Pending> replanning() {
         return null;
     }
