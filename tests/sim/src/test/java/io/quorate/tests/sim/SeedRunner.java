@@ -18,13 +18,8 @@ public final class SeedRunner {
     /// The heap that a simulated cluster may need.
     private static final long SEED_BYTES = 400L << 20;
 
-    private static final int THREADS =
-            Math.clamp(
-                    Runtime.getRuntime().maxMemory() / SEED_BYTES,
-                    1,
-                    Runtime.getRuntime().availableProcessors());
-
     private final Seeds seeds;
+    private final int threadCount;
 
     /// A test with the same number of seeds in each tier.
     public SeedRunner(int count) {
@@ -32,7 +27,14 @@ public final class SeedRunner {
     }
 
     public SeedRunner(int shortCount, int longCount) {
+        this(shortCount, longCount, SEED_BYTES);
+    }
+
+    /// @param seedBytes the heap that one seed needs, which limits how many run at once
+    public SeedRunner(int shortCount, int longCount, long seedBytes) {
         seeds = Seeds.of(shortCount, longCount);
+        Runtime runtime = Runtime.getRuntime();
+        threadCount = Math.clamp(runtime.maxMemory() / seedBytes, 1, runtime.availableProcessors());
     }
 
     private record Failure(long seed, Throwable cause) {}
@@ -41,7 +43,7 @@ public final class SeedRunner {
     public void run(LongConsumer body) {
         AtomicReference<Failure> failure = new AtomicReference<>();
         List<Thread> threads = new ArrayList<>();
-        for (int i = 0; i < THREADS; i++) {
+        for (int i = 0; i < threadCount; i++) {
             threads.add(
                     Thread.ofPlatform().name("seeds-" + i).start(() -> runSeeds(body, failure)));
         }

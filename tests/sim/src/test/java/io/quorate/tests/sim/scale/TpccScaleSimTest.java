@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /// The workload starts on one leader, and placement alone makes it use the whole cluster.
 ///
 /// `-Dquorate.nodes=6` runs only a cluster of that size, and `-Dquorate.progress=true` prints a line every twenty rounds.
-@LongTier(minutes = 25)
+@LongTier(minutes = 10)
 class TpccScaleSimTest {
     private static final int STEP_ROUNDS = 20;
 
@@ -28,12 +28,15 @@ class TpccScaleSimTest {
 
     private static final int MEASURED_ROUNDS_MIN = 160;
 
+    /// The simulated disks of twelve nodes are on the heap.
+    private static final long SEED_BYTES = 1_500L << 20;
+
     /// A time in which nothing moved.
     private record Rest(Progress from, Progress to) {}
 
     @Test
     void twelveNodesCommitAtLeastThreePointThreeTimesWhatThreeDo() {
-        new SeedRunner(1, 10).run(TpccScaleSimTest::compare);
+        new SeedRunner(1, 10, SEED_BYTES).run(TpccScaleSimTest::compare);
     }
 
     private static void compare(long seed) {
