@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 public final class Seeds implements Iterable<Integer> {
 
     /// The frames that are searched for a static initializer.
-    private static final int CALLERS = 5;
+    private static final int CALLERS = 6;
 
     private final Properties properties;
     private final Consumer<Event> runner;
