@@ -25,7 +25,8 @@ final class LeaderPlacement {
     private static final double BALANCED_MARGIN = 20;
 
     /// From this use on, requests queue. Every percent of a gap is then lost throughput, so half the margin is enough for a move
-    /// that copies nothing.
+    /// that copies nothing. At rest the same discount applies to every move, or a node that leads five equal groups would stay
+    /// saturated beside one that leads three.
     private static final double SATURATED = 95;
 
     private final Plan plan;
@@ -160,7 +161,8 @@ final class LeaderPlacement {
                 && group.mayBeLedBy(target)
                 && (source.isHome || source.load - target.load > group.load)
                 && gap(plan, source, target)
-                                + (from.sustained() >= SATURATED && group.isReadyOn(target)
+                                + (from.sustained() >= SATURATED
+                                                && (plan.isBalanced || group.isReadyOn(target))
                                         ? USE_MARGIN / 2
                                         : 0)
                         > from.scaledTo(to, group.use());
