@@ -35,6 +35,7 @@ public enum ClusterFeature {
     ROUTINE_RUNS(5, "a forwarded routine without a time limit"),
     NEWER_QUERY_SYNTAX(5, "a definition with SQL/JSON, TABLESAMPLE, BY SOURCE, OLD or NEW"),
     HISTORY(5, "stored history"),
+    DIRECTORY_CLAIMS(6, "a record of the data directory that holds a node"),
     ;
 
     private final int since;
