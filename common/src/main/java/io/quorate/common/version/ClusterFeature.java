@@ -36,6 +36,8 @@ public enum ClusterFeature {
     NEWER_QUERY_SYNTAX(5, "a definition with SQL/JSON, TABLESAMPLE, BY SOURCE, OLD or NEW"),
     HISTORY(5, "stored history"),
     DIRECTORY_CLAIMS(6, "a record of the data directory that holds a node"),
+    DEFERRED_PRIMARY_KEYS(6, "a deferred primary key"),
+    CONSTRAINT_STATES(6, "a NOT ENFORCED constraint, or a NOT NULL with NOT VALID or NO INHERIT"),
     ;
 
     private final int since;

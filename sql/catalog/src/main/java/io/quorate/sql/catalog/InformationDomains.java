@@ -19,7 +19,7 @@ public final class InformationDomains {
                             SqlType.INT4,
                             null,
                             new CheckDescriptor(
-                                    13_221, "cardinal_number_domain_check", "value >= 0", true)),
+                                    13_221, "cardinal_number_domain_check", "value >= 0")),
                     domain(13_223, "character_data", SqlType.VARCHAR, null),
                     domain(13_225, "sql_identifier", SqlType.NAME, null),
                     domain(
@@ -33,7 +33,7 @@ public final class InformationDomains {
                             SqlType.varchar(3),
                             null,
                             new CheckDescriptor(
-                                    13_234, "yes_or_no_check", "value IN ('YES', 'NO')", true)));
+                                    13_234, "yes_or_no_check", "value IN ('YES', 'NO')")));
 
     private InformationDomains() {}
 

@@ -112,7 +112,7 @@ public record TableDescriptor(
 
     /// Whether changes of its rows run the checks or actions of a foreign key from or to it.
     public boolean enforces(ForeignKeyDescriptor key) {
-        return !disabledForeignKeys.contains(key.oid());
+        return key.isEnforced() && !disabledForeignKeys.contains(key.oid());
     }
 
     public boolean writesBlocked() {
@@ -136,11 +136,27 @@ public record TableDescriptor(
 
     /// Whether this version maintains all columns and indexes that a plan for another version may read.
     public boolean acceptsReadsOf(TableDescriptor planned) {
-        return columns.containsAll(planned.columns)
+        // VALIDATE CONSTRAINT sets a column's NOT NULL while statements run.
+        return planned.columns.stream()
+                        .allMatch(each ->
+                                columns.contains(each) || columns.contains(each.withNotNull(true)))
                 && validIndexes().containsAll(planned.validIndexes());
     }
 
-    /// Whether rows are ordered by a hidden row id for want of a primary key.
+    /// Returns the index of the PRIMARY KEY constraint, or null if the table has none.
+    public @Nullable IndexDescriptor primaryKey() {
+        return hasHiddenRowId()
+                ? secondary.stream().filter(IndexDescriptor::isPrimaryKey).findAny().orElse(null)
+                : primary;
+    }
+
+    /// Returns the ids of the primary key's columns, or none if the table has no such key.
+    public List<Integer> primaryKeyColumnIds() {
+        IndexDescriptor key = primaryKey();
+        return key == null ? List.of() : key.columnIds();
+    }
+
+    /// Whether rows are ordered by a hidden row id, because the primary key is absent or deferrable.
     public boolean hasHiddenRowId() {
         return primary.columnIds().isEmpty();
     }
@@ -156,7 +172,8 @@ public record TableDescriptor(
                         ? triggers.stream()
                                 .noneMatch(
                                         each -> each.firesOn(TriggerDescriptor.Event.INSERT, true))
-                        : foreignKeys.isEmpty() && triggers.isEmpty())
+                        : foreignKeys.stream().noneMatch(ForeignKeyDescriptor::isEnforced)
+                                && triggers.isEmpty())
                 && exclusions().isEmpty()
                 && indexes().stream().noneMatch(index -> index.deferral().isDeferrable());
     }
@@ -282,6 +299,35 @@ public record TableDescriptor(
                         .filter(each -> each.columnId() == column.id())
                         .findAny()
                         .orElse(null);
+    }
+
+    /// Whether new rows need a value in a column. Under a NOT VALID constraint, old ones may lack it.
+    public boolean rejectsNull(ColumnDescriptor column) {
+        return column.notNull()
+                || notNulls.stream().anyMatch(each -> each.columnId() == column.id());
+    }
+
+    /// Returns the first column whose NOT NULL a new row violates, or null if there is none.
+    public @Nullable ColumnDescriptor violatedNotNull(@Nullable Object[] row) {
+        int first = 0;
+        while (first < row.length && (row[first] != null || !columns.get(first).notNull())) {
+            first++;
+        }
+        for (int i = 0; i < notNulls.size(); i++) {
+            if (!notNulls.get(i).validated()) {
+                int position = positionOf(notNulls.get(i).columnId());
+                if (position < first && row[position] == null) {
+                    first = position;
+                }
+            }
+        }
+        return first < row.length ? columns.get(first) : null;
+    }
+
+    /// Whether the table's children get a column's NOT NULL.
+    public boolean handsDownNotNull(ColumnDescriptor column) {
+        NotNullDescriptor named = notNullOn(column.name());
+        return named == null ? column.notNull() : !named.noInherit();
     }
 
     public @Nullable NotNullDescriptor notNullNamed(String constraint) {

@@ -177,11 +177,13 @@ public final class TableDraft {
                 : RecordCopy.of(built).set(TableDescriptor::nextColumnId).to(next).build();
     }
 
-    /// A NOT NULL constraint goes with its column, or with the column's flag.
+    /// A NOT NULL constraint goes with its column, or with the column's flag. Setting the flag
+    /// validates a constraint that was NOT VALID.
     private static List<NotNullDescriptor> trimmedNotNulls(TableDescriptor table) {
         return table.notNulls().stream()
-                .filter(each ->
-                        table.positionOf(each.columnId()) >= 0 && table.columnOf(each).notNull())
+                .filter(each -> table.positionOf(each.columnId()) >= 0)
+                .filter(each -> table.columnOf(each).notNull() || !each.validated())
+                .map(each -> table.columnOf(each).notNull() ? each.asValidated() : each)
                 .toList();
     }
 

@@ -28,6 +28,7 @@ import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.part.UnboundText;
+import io.quorate.sql.catalog.part.Validity;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
@@ -574,7 +575,7 @@ public final class DescriptorCodec {
         out.putVarLong(check.oid());
         out.putString(check.name());
         out.putString(check.expressionSql());
-        out.putBoolean(check.validated());
+        PartCodecs.VALIDITY.write(check.validity(), out);
     }
 
     static CheckDescriptor readCheck(ByteReader in, int version) {
@@ -582,7 +583,7 @@ public final class DescriptorCodec {
                 in.getVarLong(),
                 in.getString(),
                 expression(in.getString(), version),
-                version < ONLINE_SINCE || in.getBoolean());
+                readValidity(in, version));
     }
 
     static String expression(String sql, int version) {
@@ -601,7 +602,11 @@ public final class DescriptorCodec {
         out.putString(key.onDelete().code());
         writeList(key.onDeleteColumnIds(), out, (id, to) -> to.putVarInt(id));
         PartCodecs.DEFERRAL.write(key.deferral(), out);
-        out.putBoolean(key.validated());
+        PartCodecs.VALIDITY.write(key.validity(), out);
+    }
+
+    private static Validity readValidity(ByteReader in, int version) {
+        return version < ONLINE_SINCE ? Validity.VALID : PartCodecs.VALIDITY.read(in);
     }
 
     private static Deferral readDeferral(ByteReader in, int version) {
@@ -621,7 +626,7 @@ public final class DescriptorCodec {
                 readAction(in),
                 readList(in, ByteReader::getVarInt),
                 readDeferral(in, version),
-                version < ONLINE_SINCE || in.getBoolean());
+                readValidity(in, version));
     }
 
     private static ForeignKeyDescriptor.Action readAction(ByteReader in) {

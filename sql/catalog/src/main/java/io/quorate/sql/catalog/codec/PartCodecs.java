@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.catalog.part.Validity;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +40,8 @@ final class PartCodecs {
                             .with(5, IndexAttribute.HashSharded.class)
                             .with(6, IndexAttribute.BtreeClasses.class)
                             .with(7, IndexAttribute.LongTerms.class)
-                            .with(8, IndexAttribute.Vector.class));
+                            .with(8, IndexAttribute.Vector.class)
+                            .with(9, IndexAttribute.PrimaryKey.class));
 
     record QueryLayout(String sql, List<String> searchPath, List<StoredQuery.Source> sources) {}
 
@@ -57,7 +59,42 @@ final class PartCodecs {
             Codecs.record(RowSecurity.class).with("policies", Codecs.list(POLICY));
     static final Codec<TablePlacement> PLACEMENT = Codecs.of(TablePlacement.class);
 
-    static final Codec<List<NotNullDescriptor>> NOT_NULLS = Codecs.list(NotNullDescriptor.class);
+    /// The flags of a NOT NULL constraint. All but the first are set from cluster version 6 on.
+    private static final int LOCAL = 1;
+
+    private static final int NOT_VALID = 2;
+    private static final int NO_INHERIT = 4;
+
+    record NotNullLayout(long oid, String name, int columnId, int flags) {
+        static NotNullLayout of(NotNullDescriptor notNull) {
+            return new NotNullLayout(
+                    notNull.oid(),
+                    notNull.name(),
+                    notNull.columnId(),
+                    (notNull.isLocal() ? LOCAL : 0)
+                            | (notNull.validated() ? 0 : NOT_VALID)
+                            | (notNull.noInherit() ? NO_INHERIT : 0));
+        }
+
+        NotNullDescriptor descriptor() {
+            return new NotNullDescriptor(
+                    oid,
+                    name,
+                    columnId,
+                    (flags & LOCAL) != 0,
+                    (flags & NOT_VALID) == 0,
+                    (flags & NO_INHERIT) != 0);
+        }
+    }
+
+    static final Codec<List<NotNullDescriptor>> NOT_NULLS =
+            Codecs.list(
+                    Codecs.mapped(
+                            Codecs.of(NotNullLayout.class),
+                            NotNullLayout::of,
+                            NotNullLayout::descriptor));
+
+    static final Codec<Validity> VALIDITY = Codecs.of(Validity.class);
 
     private PartCodecs() {}
 

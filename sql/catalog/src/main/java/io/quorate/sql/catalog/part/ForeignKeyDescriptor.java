@@ -14,7 +14,6 @@ import java.util.function.UnaryOperator;
 /// @param referencedColumnIds one for each of `columnIds`
 /// @param full MATCH FULL: either all columns are NULL or none; otherwise one NULL refers to nothing
 /// @param onDeleteColumnIds those that ON DELETE SET NULL or SET DEFAULT sets; empty for all
-/// @param validated false if rows older than the constraint may violate it (NOT VALID)
 public record ForeignKeyDescriptor(
         long oid,
         String name,
@@ -27,7 +26,7 @@ public record ForeignKeyDescriptor(
         Action onDelete,
         List<Integer> onDeleteColumnIds,
         Deferral deferral,
-        boolean validated) {
+        Validity validity) {
     public ForeignKeyDescriptor {
         columnIds = List.copyOf(columnIds);
         referencedColumnIds = List.copyOf(referencedColumnIds);
@@ -72,8 +71,22 @@ public record ForeignKeyDescriptor(
         return RecordCopy.of(this).set(ForeignKeyDescriptor::name).to(newName).build();
     }
 
+    /// Whether all rows satisfy the constraint.
+    public boolean validated() {
+        return validity == Validity.VALID;
+    }
+
+    public boolean isEnforced() {
+        return validity != Validity.NOT_ENFORCED;
+    }
+
+    /// Marks an enforced constraint as valid or NOT VALID.
     public ForeignKeyDescriptor withValidated(boolean isValidated) {
-        return RecordCopy.of(this).set(ForeignKeyDescriptor::validated).to(isValidated).build();
+        return withValidity(validity.withValidated(isValidated));
+    }
+
+    public ForeignKeyDescriptor withValidity(Validity newValidity) {
+        return RecordCopy.of(this).set(ForeignKeyDescriptor::validity).to(newValidity).build();
     }
 
     /// The same constraint over the corresponding columns of another table.

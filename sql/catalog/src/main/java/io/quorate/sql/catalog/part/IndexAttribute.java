@@ -85,6 +85,10 @@ public sealed interface IndexAttribute {
     /// The inverted index takes longer terms than cluster version 4 allows.
     record LongTerms() implements IndexAttribute {}
 
+    /// The secondary index serves a deferrable PRIMARY KEY. Such a key may repeat until the commit,
+    /// so it cannot address rows, and its table has hidden row ids.
+    record PrimaryKey() implements IndexAttribute {}
+
     /// The index is hash-sharded: its keys begin with a bucket that is computed from their columns.
     record HashSharded(int buckets) implements IndexAttribute {}
 

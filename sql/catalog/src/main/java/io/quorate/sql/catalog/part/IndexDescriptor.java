@@ -280,7 +280,7 @@ public record IndexDescriptor(
 
     /// Another index with the same entries, which serves no constraint.
     public IndexDescriptor copyAs(long newOid, String newName) {
-        return RecordCopy.of(withName(newName))
+        return RecordCopy.of(withName(newName).without(IndexAttribute.PrimaryKey.class))
                 .set(IndexDescriptor::oid)
                 .to(newOid)
                 .set(IndexDescriptor::constraint)
@@ -310,6 +310,24 @@ public record IndexDescriptor(
                 .set(IndexDescriptor::primary)
                 .to(isPrimary)
                 .build();
+    }
+
+    /// Whether the index serves a PRIMARY KEY. [#primary] says whether it holds the rows.
+    public boolean isPrimaryKey() {
+        return primary ? !columnIds.isEmpty() : attribute(IndexAttribute.PrimaryKey.class) != null;
+    }
+
+    /// Whether the index has a primary key that is declared DEFERRABLE but addresses the rows, as
+    /// before cluster version 6. Such a key is checked at the end of each statement.
+    public boolean isDeferrableRowKey() {
+        return primary && deferral.isDeferrable();
+    }
+
+    /// Returns the secondary index that replaces a [deferrable row key][#isDeferrableRowKey].
+    public IndexDescriptor asSecondaryKey() {
+        return asConstraint(name, false)
+                .withDeferral(deferral)
+                .with(new IndexAttribute.PrimaryKey());
     }
 
     /// Whether queries and constraints may rely on it.

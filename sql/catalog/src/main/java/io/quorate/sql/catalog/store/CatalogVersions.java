@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.part.AccessMethod;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
@@ -100,6 +101,15 @@ public final class CatalogVersions {
         required.addIf(table.rowsChangedIn() != 0, ClusterFeature.ROWS_CHANGED_WITH_SCHEMA);
         required.addIf(table.modifiersChecked(), ClusterFeature.CHECKED_MODIFIERS);
         required.addIf(!table.notNulls().isEmpty(), ClusterFeature.POSTGRES_VERSIONS);
+        required.addIf(
+                table.secondary().stream().anyMatch(IndexDescriptor::isPrimaryKey),
+                ClusterFeature.DEFERRED_PRIMARY_KEYS);
+        required.addIf(
+                table.checks().stream().anyMatch(check -> !check.isEnforced())
+                        || table.foreignKeys().stream().anyMatch(key -> !key.isEnforced())
+                        || table.notNulls().stream()
+                                .anyMatch(each -> !each.validated() || each.noInherit()),
+                ClusterFeature.CONSTRAINT_STATES);
         required.addIf(table.isReference(), ClusterFeature.REFERENCE_TABLES);
         required.addIf(
                 table.secondary().stream()

@@ -24,6 +24,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.UnboundText;
+import io.quorate.sql.catalog.part.Validity;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
@@ -65,7 +66,7 @@ final class DescriptorCodecTest {
                         Action.SET_DEFAULT,
                         List.of(1),
                         Deferral.INITIALLY_DEFERRED,
-                        false);
+                        Validity.NOT_ENFORCED);
         TableDescriptor table = table(List.of(key));
         assertThat(DescriptorCodec.readTable(DescriptorCodec.write(table))).isEqualTo(table);
     }

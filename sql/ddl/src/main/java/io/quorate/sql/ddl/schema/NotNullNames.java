@@ -98,7 +98,7 @@ public record NotNullNames(SchemaTransaction changes) {
                                                 !schema.hasConstraint(table.schema(), each)
                                                         && take.test(each));
             }
-            all.add(new NotNullDescriptor(nextOid++, name, column.id(), isLocal));
+            all.add(new NotNullDescriptor(nextOid++, name, column.id(), isLocal, true, false));
         }
         if (!all.equals(table.notNulls())) {
             changes.put(table.withNotNulls(all));

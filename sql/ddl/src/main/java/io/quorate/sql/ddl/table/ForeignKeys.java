@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.Validity;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
@@ -133,7 +134,7 @@ public final class ForeignKeys {
                         action(written.onDelete().kind()),
                         settable(written, table, columnIds),
                         TableBuilder.deferral(written.deferral()),
-                        true);
+                        Validity.VALID);
         refuseWritesToGenerated(key, table);
         checkTypes(key, table, referenced);
         return key;

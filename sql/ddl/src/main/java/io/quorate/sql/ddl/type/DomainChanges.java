@@ -201,10 +201,10 @@ public final class DomainChanges {
         List<CheckDescriptor> checks = new ArrayList<>(domain.checks());
         checks.add(
                 new CheckDescriptor(
-                        meta.allocateIds(1),
-                        UserTypes.checkName(check.name(), domain.name(), checks),
-                        sql,
-                        !check.notValid()));
+                                meta.allocateIds(1),
+                                UserTypes.checkName(check.name(), domain.name(), checks),
+                                sql)
+                        .withValidated(!check.notValid()));
         return domain.withChecks(checks);
     }
 
