@@ -30,7 +30,7 @@ final class OracleChannel {
     /// Longer than a leader takes before it gives up by itself.
     private static final long CALL_NANOS = 1_500 * NANOS_PER_MILLI;
 
-    private static final long PATIENCE_NANOS = 10_000 * NANOS_PER_MILLI;
+    static final long PATIENCE_NANOS = 10_000 * NANOS_PER_MILLI;
     private static final long BACKOFF_FIRST_NANOS = 5 * NANOS_PER_MILLI;
     private static final long BACKOFF_MAX_NANOS = 50 * NANOS_PER_MILLI;
 
@@ -54,6 +54,11 @@ final class OracleChannel {
 
     /// Never a NotLeader or TryAgain. Throws CANNOT_CONNECT_NOW after ten seconds without a leader, plus [Slack].
     TsoReply ask(TsoRequest request) {
+        return ask(request, Integer.MAX_VALUE);
+    }
+
+    /// As [#ask(TsoRequest)], but also gives up after this many attempts.
+    TsoReply ask(TsoRequest request, int attemptsMax) {
         Backoff backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS, PATIENCE_NANOS);
         @Nullable NodeId hint = null;
         for (int attempt = 0; true; attempt++) {
@@ -75,7 +80,7 @@ final class OracleChannel {
                 }
             }
             Cancellation.check();
-            if (backoff.hasTimedOut()) {
+            if (backoff.hasTimedOut() || attempt + 1 >= attemptsMax) {
                 throw new QuorateException(
                                 ErrorCode.CANNOT_CONNECT_NOW,
                                 "the timestamp oracle cannot be reached from node " + env.node())

@@ -4,7 +4,9 @@ import io.quorate.common.broadcast.SharedRounds;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Slack;
 import io.quorate.common.env.Trace;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.trace.Step;
 import io.quorate.common.version.ClusterFeature;
@@ -25,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 final class OracleClient implements TimestampOracle, OracleContact {
     private static final int CALLERS_MAX = 10_000;
     private static final int STEP = 2;
+
+    /// Keeps a failing round short. A caller waits for the round in flight and then for its own, so
+    /// rounds that each took the whole timeout would double it.
+    private static final int ROUND_ATTEMPTS_MAX = 8;
 
     private final Env env;
     private final OracleChannel channel;
@@ -47,20 +53,34 @@ final class OracleClient implements TimestampOracle, OracleContact {
     public Timestamp next() {
         Trace trace = Trace.current();
         long mark = trace.begin(env);
-        SharedRounds.Share<Drawn> share;
         try {
-            share = channel.isLedHere() ? new SharedRounds.Share<>(draw(1, 0), 0) : rounds.join();
+            return drawUntilTimeout();
         } finally {
             trace.end(env, mark, Step.TIMESTAMP);
         }
-        if (share == null) {
-            throw Cancellation.error();
+    }
+
+    private Timestamp drawUntilTimeout() {
+        long beganNanos = env.clock().nanos();
+        while (true) {
+            SharedRounds.Share<Drawn> share =
+                    channel.isLedHere() ? new SharedRounds.Share<>(draw(1, 0), 0) : rounds.join();
+            if (share == null) {
+                throw Cancellation.error();
+            }
+            switch (share.result()) {
+                case Drawn.Range(long first) -> {
+                    return new Timestamp(first + (long) STEP * share.position());
+                }
+                case Drawn.Failed(QuorateException error) -> {
+                    long spentNanos = env.clock().nanos() - beganNanos;
+                    if (error.code() != ErrorCode.CANNOT_CONNECT_NOW
+                            || spentNanos >= Slack.stretch(env, OracleChannel.PATIENCE_NANOS)) {
+                        throw new QuorateException(error.code(), error.message(), error);
+                    }
+                }
+            }
         }
-        return switch (share.result()) {
-            case Drawn.Range(long first) -> new Timestamp(first + (long) STEP * share.position());
-            case Drawn.Failed(QuorateException error) ->
-                    throw new QuorateException(error.code(), error.message(), error);
-        };
     }
 
     @Override
@@ -134,7 +154,7 @@ final class OracleClient implements TimestampOracle, OracleContact {
         long before = last.get();
         TsoReply reply;
         try {
-            reply = channel.ask(new TsoRequest.GetTimestamps(count));
+            reply = channel.ask(new TsoRequest.GetTimestamps(count), ROUND_ATTEMPTS_MAX);
         } catch (QuorateException error) {
             return new Drawn.Failed(error);
         }

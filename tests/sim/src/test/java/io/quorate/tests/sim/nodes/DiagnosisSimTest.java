@@ -1,6 +1,7 @@
 package io.quorate.tests.sim.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
@@ -8,7 +9,10 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.DiskSpeed;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.SqlConversation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +69,44 @@ class DiagnosisSimTest extends SqlOnNodes {
         world.runFor(Duration.ofSeconds(10));
         assertThat(explained().hint()).contains("reaches no majority", "quorate recover");
         assertThat(sql(1, "SHOW NODES")).hasLineCount(3).doesNotContain("is broken", "is slow");
+    }
+
+    @Test
+    void withoutAMajorityEachClientIsRefusedAfterAboutTenSeconds() {
+        Cluster.Node node = cluster.node(THIRD);
+        assertThat(node.tso().leader()).isNotEqualTo(THIRD);
+        List<Runnable> clients = new ArrayList<>();
+        for (int round = 0; round < 8; round++) {
+            for (String statement : List.of("SELECT count(*) FROM t", "DELETE FROM t")) {
+                SqlConversation session = world.call(node.env(), () -> engines.converse(node));
+                clients.add(() -> session.execute(statement));
+            }
+            clients.add(() -> engines.converse(node).execute("SELECT count(*) FROM t"));
+        }
+        world.machine(SECOND).kill();
+        world.machine(FIRST).kill();
+
+        List<Long> waitedSeconds = new ArrayList<>();
+        for (Runnable client : clients) {
+            node.env()
+                    .tasks()
+                    .start(
+                            "client",
+                            () -> {
+                                long beganNanos = world.nowNanos();
+                                assertThat(
+                                                catchThrowableOfType(
+                                                                QuorateException.class, client::run)
+                                                        .code())
+                                        .isEqualTo(ErrorCode.CANNOT_CONNECT_NOW);
+                                waitedSeconds.add(
+                                        Duration.ofNanos(world.nowNanos() - beganNanos)
+                                                .toSeconds());
+                            });
+            world.runFor(Duration.ofMillis(150));
+        }
+        await("all clients are refused", () -> waitedSeconds.size() == clients.size());
+        assertThat(waitedSeconds).allMatch(seconds -> seconds >= 9 && seconds <= 13);
     }
 
     private void awaitShown(String problem) {
