@@ -102,12 +102,13 @@ public final class DefinitionBinder {
 
     /// Whether a query groups by the table's primary key and selects columns that the key determines.
     public boolean reliesOnKey(StoredQuery stored, TableDescriptor table) {
-        if (table.hasHiddenRowId() || !stored.sql().toUpperCase(Locale.ROOT).contains("GROUP")) {
+        IndexDescriptor key = table.primaryKey();
+        if (key == null || !stored.sql().toUpperCase(Locale.ROOT).contains("GROUP")) {
             return false;
         }
         Schema schema = context.schema();
         TableDescriptor keyless =
-                table.withPrimary(new IndexDescriptor(0, 1, "", true, true, List.of(), null));
+                table.withoutIndex(key.oid()).withPrimary(IndexDescriptor.hiddenPrimary(1));
         Schema changed = schema.with(keyless);
         try {
             new DefinitionBinder(

@@ -428,7 +428,7 @@ public final class StatementPrivileges {
         Securable object = Securable.of(referenced);
         List<Integer> columns =
                 key.referenced().isEmpty() && referenced instanceof TableDescriptor table
-                        ? table.primary().columnIds()
+                        ? table.primaryKeyColumnIds()
                         : key.referenced().stream()
                                 .map(column -> Acls.column(referenced, column.text()))
                                 .toList();

@@ -149,12 +149,13 @@ public final class Hierarchy {
                         .count();
     }
 
-    /// The named NOT NULL constraints that the table's parents have on a column.
+    /// The named NOT NULL constraints that the table's parents hand down for a column.
     public static List<NotNullDescriptor> notNullsAbove(
             String column, TableDescriptor table, Schema schema) {
         return parents(table, schema).stream()
                 .map(parent -> parent.notNullOn(column))
                 .filter(Objects::nonNull)
+                .filter(each -> !each.noInherit())
                 .toList();
     }
 

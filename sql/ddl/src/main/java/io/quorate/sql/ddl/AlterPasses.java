@@ -121,6 +121,7 @@ final class AlterPasses {
                 key.onDelete(),
                 key.deferral(),
                 key.notValid(),
+                key.notEnforced(),
                 key.position());
     }
 

@@ -209,7 +209,7 @@ public final class DdlExecutor {
         DeclaredNotNulls notNulls = new DeclaredNotNulls();
         statement.elements().forEach(notNulls::add);
         copied.forEach(like -> like.copyTo(notNulls));
-        notNulls.applyTo(bound, changes);
+        notNulls.applyTo(bound, session);
         copied.forEach(like -> like.copyComments(TableChanges.current(changes, bound), changes));
         copied.forEach(like -> like.copyExpressionIndexes(bound, indexes, session));
         return TableChanges.current(changes, bound);
@@ -723,7 +723,8 @@ public final class DdlExecutor {
                                     Hierarchy.referencesAbove(target, schema).stream())
                             .toList()) {
                 TableDescriptor referring = reference.table();
-                if (targets.containsKey(referring.oid())) {
+                if (targets.containsKey(referring.oid())
+                        || !(cascade || reference.key().isEnforced())) {
                     continue;
                 }
                 if (!cascade) {

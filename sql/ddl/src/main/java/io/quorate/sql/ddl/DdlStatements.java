@@ -25,7 +25,7 @@ import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
-import io.quorate.sql.ddl.table.NotNullConstraints;
+import io.quorate.sql.ddl.table.ConstraintFallbacks;
 import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
@@ -121,7 +121,9 @@ public final class DdlStatements {
                 switch (statement) {
                     case TableStatement table ->
                             carryOut(
-                                    new NotNullConstraints(session).rewrite(table), session, adopt);
+                                    new ConstraintFallbacks(session).rewrite(table),
+                                    session,
+                                    adopt);
                     case ObjectStatement object -> carryOut(object, session, adopt);
                     default ->
                             throw DdlErrors.unsupported(

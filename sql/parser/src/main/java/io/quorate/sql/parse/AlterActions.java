@@ -29,7 +29,11 @@ final class AlterActions {
     /// All actions of one statement.
     List<AlterAction> actions() {
         AlterAction first = alone();
-        return first != null ? List.of(first) : grammar.names.commaList(this::action);
+        return first != null
+                ? List.of(first)
+                : grammar.constraints.withIgnored(
+                        () -> grammar.names.commaList(this::action),
+                        each -> new AlterAction.AddConstraint(each, each.position()));
     }
 
     /// RENAME TO, OWNER TO and SET SCHEMA, which most objects have; null if it is none of them.
@@ -195,11 +199,7 @@ final class AlterActions {
             if (tokens.accept("inherit")) {
                 return new AlterAction.Unsupported("ALTER CONSTRAINT INHERIT", position);
             }
-            boolean keepsDeferral =
-                    tokens.acceptWord("enforced")
-                            && !tokens.atAny("not", "deferrable", "initially");
-            return new AlterAction.AlterConstraint(
-                    name, keepsDeferral ? null : grammar.constraints.deferral(), position);
+            return grammar.constraints.alteration(name, position);
         }
         tokens.accept("column");
         if (tokens.at(TokenKind.INTEGER)) {

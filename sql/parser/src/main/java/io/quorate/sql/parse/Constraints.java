@@ -2,6 +2,7 @@ package io.quorate.sql.parse;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Constraint.ActionKind;
 import io.quorate.sql.parse.ast.Constraint.Deferral;
@@ -18,7 +19,12 @@ import io.quorate.sql.parse.ast.TableStatement.IndexElement;
 import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Constraints of columns, tables and domains, and the clauses of sequences, which identity columns
@@ -27,9 +33,27 @@ final class Constraints {
     private final Grammar grammar;
     private final Tokens tokens;
 
+    /// The ignored clauses of the list that [#withIgnored] is parsing.
+    private final List<Constraint> ignored = new ArrayList<>();
+
     Constraints(Grammar grammar) {
         this.grammar = grammar;
         this.tokens = grammar.tokens;
+    }
+
+    /// Parses the elements or actions of a table, and appends a [Constraint.WithoutEffect] for each
+    /// ignored clause. PostgreSQL refuses those clauses, but earlier releases accepted them.
+    <T> List<T> withIgnored(Supplier<List<T>> parser, Function<Constraint, T> asItem) {
+        ignored.clear();
+        List<T> items = new ArrayList<>(parser.get());
+        ignored.forEach(each -> items.add(asItem.apply(each)));
+        return items;
+    }
+
+    private void ignoreIf(boolean isIgnored, String subject) {
+        if (isIgnored) {
+            ignored.add(new Constraint.WithoutEffect(null, subject, tokens.position()));
+        }
     }
 
     /// All constraints of a column.
@@ -133,12 +157,20 @@ final class Constraints {
         return false;
     }
 
-    /// `[NOT] DEFERRABLE`, `INITIALLY …` in any order.
-    Deferral deferral() {
-        int position = tokens.position();
+    /// Parses what follows ALTER CONSTRAINT and the name.
+    AlterAction alteration(Name name, int position) {
         Attributes attributes = attributes();
-        refuseMark(attributes.notEnforced, "existing", "NOT ENFORCED", position);
-        return attributes.deferral;
+        ignoreIf(attributes.notValid, "NOT VALID in ALTER CONSTRAINT");
+        ignoreIf(attributes.noInherit, "NO INHERIT of a foreign key");
+        boolean setsEnforced = attributes.enforced || attributes.notEnforced;
+        boolean keepsDeferral =
+                !attributes.hasTiming()
+                        && (setsEnforced || attributes.notValid || attributes.noInherit);
+        return new AlterAction.AlterConstraint(
+                name,
+                keepsDeferral ? null : attributes.deferral,
+                setsEnforced ? Boolean.valueOf(!attributes.notEnforced) : null,
+                position);
     }
 
     Deferral triggerDeferral() {
@@ -161,13 +193,6 @@ final class Constraints {
                     kind + " constraints cannot be marked " + mark,
                     position);
         }
-    }
-
-    private static Constraint notEnforced(@Nullable Name name, int position) {
-        return new Constraint.WithoutEffect(
-                name,
-                "NOT ENFORCED constraint" + (name == null ? "" : " \"" + name.text() + "\""),
-                position);
     }
 
     private List<Name> keyColumns() {
@@ -206,10 +231,8 @@ final class Constraints {
         if (tokens.accept("check")) {
             Expression condition = bracketed();
             boolean noInherit = tokens.accept("no", "inherit");
-            if (!tokens.acceptWord("enforced") && acceptNotEnforced()) {
-                return notEnforced(name, position);
-            }
-            return new Constraint.Check(name, condition, noInherit, false, position);
+            boolean notEnforced = !tokens.acceptWord("enforced") && acceptNotEnforced();
+            return new Constraint.Check(name, condition, noInherit, false, notEnforced, position);
         }
         if (tokens.accept("unique")) {
             return key(name, false, List.of(), position);
@@ -233,11 +256,13 @@ final class Constraints {
         Expression condition = bracketed();
         Attributes attributes = attributes();
         refuseMark(attributes.deferral != Deferral.NOT_DEFERRABLE, "CHECK", "DEFERRABLE", position);
-        if (attributes.notEnforced) {
-            return notEnforced(name, position);
-        }
         return new Constraint.Check(
-                name, condition, attributes.noInherit, attributes.notValid, position);
+                name,
+                condition,
+                attributes.noInherit,
+                attributes.notValid,
+                attributes.notEnforced,
+                position);
     }
 
     private Constraint tableKey(@Nullable Name name, boolean primary, int position) {
@@ -313,18 +338,18 @@ final class Constraints {
         }
         ReferentialAction onUpdate = ReferentialAction.NO_ACTION;
         ReferentialAction onDelete = ReferentialAction.NO_ACTION;
-        while (tokens.at("on")) {
-            tokens.next();
-            if (tokens.expectAny("update", "delete").equals("update")) {
+        Set<String> events = new HashSet<>();
+        while (tokens.accept("on")) {
+            String event = tokens.expectAny("update", "delete");
+            ignoreIf(!events.add(event), "the earlier ON " + event.toUpperCase(Locale.ROOT));
+            if (event.equals("update")) {
                 onUpdate = referentialAction();
             } else {
                 onDelete = referentialAction();
             }
         }
         Attributes attributes = attributes();
-        if (attributes.notEnforced) {
-            return notEnforced(name, position);
-        }
+        ignoreIf(attributes.noInherit, "NO INHERIT of a foreign key");
         return new Constraint.ForeignKey(
                 name,
                 columns,
@@ -335,6 +360,7 @@ final class Constraints {
                 onDelete,
                 attributes.deferral,
                 attributes.notValid,
+                attributes.notEnforced,
                 position);
     }
 
@@ -405,6 +431,13 @@ final class Constraints {
         private boolean notValid;
         private boolean noInherit;
         private boolean notEnforced;
+        private boolean enforced;
+        private boolean notDeferrable;
+        private boolean initiallyImmediate;
+
+        boolean hasTiming() {
+            return deferral != Deferral.NOT_DEFERRABLE || notDeferrable || initiallyImmediate;
+        }
     }
 
     private Attributes attributes() {
@@ -414,16 +447,30 @@ final class Constraints {
                 if (attributes.deferral == Deferral.INITIALLY_DEFERRED) {
                     throw mustBeDeferrable();
                 }
+                attributes.notDeferrable = true;
             } else if (tokens.accept("deferrable")) {
                 if (attributes.deferral == Deferral.NOT_DEFERRABLE) {
                     attributes.deferral = Deferral.DEFERRABLE;
                 }
             } else if (tokens.accept("initially", "deferred")) {
                 attributes.deferral = Deferral.INITIALLY_DEFERRED;
-            } else if (!tokens.accept("initially", "immediate") && !acceptValidity(attributes)) {
+            } else if (tokens.accept("initially", "immediate")) {
+                attributes.initiallyImmediate = true;
+            } else if (!acceptValidity(attributes)) {
+                ignoreContradicted(attributes);
                 return attributes;
             }
         }
+    }
+
+    private void ignoreContradicted(Attributes attributes) {
+        ignoreIf(
+                attributes.notDeferrable && attributes.deferral != Deferral.NOT_DEFERRABLE,
+                "NOT DEFERRABLE of a deferrable constraint");
+        ignoreIf(
+                attributes.initiallyImmediate && attributes.deferral == Deferral.INITIALLY_DEFERRED,
+                "INITIALLY IMMEDIATE beside INITIALLY DEFERRED");
+        ignoreIf(attributes.enforced && attributes.notEnforced, "ENFORCED beside NOT ENFORCED");
     }
 
     private boolean acceptValidity(Attributes attributes) {
@@ -439,7 +486,11 @@ final class Constraints {
             attributes.notEnforced = true;
             return true;
         }
-        return tokens.acceptWord("enforced");
+        if (tokens.acceptWord("enforced")) {
+            attributes.enforced = true;
+            return true;
+        }
+        return false;
     }
 
     private boolean acceptNotEnforced() {

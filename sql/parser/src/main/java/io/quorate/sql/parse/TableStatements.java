@@ -278,7 +278,10 @@ final class TableStatements {
         tokens.expect("(");
         List<TableElement> elements = List.of();
         if (typed || !tokens.at(")")) {
-            elements = grammar.names.commaList(() -> element(typed));
+            elements =
+                    grammar.constraints.withIgnored(
+                            () -> grammar.names.commaList(() -> element(typed)),
+                            each -> new TableStatement.TableConstraint(each, each.position()));
         }
         tokens.expect(")");
         return elements;

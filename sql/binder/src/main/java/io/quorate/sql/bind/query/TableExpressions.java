@@ -76,6 +76,7 @@ public final class TableExpressions {
     /// As [#checksOf], for a row that was routed to the table.
     public List<BoundCheck> constraintsOf(TableDescriptor table) {
         List<CheckDescriptor> sorted = new ArrayList<>(table.checks());
+        sorted.removeIf(check -> !check.isEnforced());
         sorted.sort(Comparator.comparing(CheckDescriptor::name));
         List<BoundCheck> checks = new ArrayList<>(Partitions.routeOf(table, this));
         for (CheckDescriptor check : sorted) {

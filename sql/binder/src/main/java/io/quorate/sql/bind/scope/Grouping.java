@@ -10,6 +10,7 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.WindowCall;
 import io.quorate.sql.algebra.WindowFrame;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.function.ResolvedWindow;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
@@ -157,12 +158,18 @@ public final class Grouping {
     private boolean addIfDetermined(Expr.ColumnRef column) {
         for (Scope.Table table : scope.tables()) {
             TableDescriptor descriptor = table.table();
-            if (descriptor == null || descriptor.hasHiddenRowId() || !has(table, column)) {
+            if (descriptor == null || !has(table, column)) {
+                continue;
+            }
+            // Unlike in PostgreSQL, a deferrable key counts: the views of earlier releases rely on
+            // it.
+            IndexDescriptor primaryKey = descriptor.primaryKey();
+            if (primaryKey == null) {
                 continue;
             }
             List<Expr> key = new ArrayList<>();
             boolean isAsFine = true;
-            for (int position : descriptor.positionsOf(descriptor.primary())) {
+            for (int position : descriptor.positionsOf(primaryKey)) {
                 key.add(table.row().get(position).expr());
                 IcuLocale locale = localesOf(key.getLast()).locale();
                 isAsFine &=
@@ -176,7 +183,7 @@ public final class Grouping {
                         && !binding.context().schema().childrenOf(descriptor).isEmpty()) {
                     inherited.computeIfAbsent(key, _ -> new ArrayList<>()).add(groups.size());
                 }
-                binding.record(found -> found.reliesOn(descriptor, descriptor.primary()));
+                binding.record(found -> found.reliesOn(descriptor, primaryKey));
                 groups.add(column);
                 return true;
             }

@@ -118,7 +118,11 @@ public final class DependencyGraph {
     /// @param reliesOnKey binds a query to find out
     public List<Dependency> toPrimaryKey(
             TableDescriptor table, Predicate<StoredQuery> reliesOnKey) {
-        CommentTarget key = new CommentTarget(CommentTarget.CONSTRAINT, table.primary().oid(), 0);
+        IndexDescriptor index = table.primaryKey();
+        if (index == null) {
+            return List.of();
+        }
+        CommentTarget key = new CommentTarget(CommentTarget.CONSTRAINT, index.oid(), 0);
         return readersOf(table.oid()).stream()
                 .filter(view -> reliesOnKey.test(view.query()))
                 .map(view ->

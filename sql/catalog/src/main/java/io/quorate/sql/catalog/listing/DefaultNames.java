@@ -29,7 +29,7 @@ public final class DefaultNames {
             TableDescriptor table,
             IndexDescriptor index,
             Predicate<String> isFree) {
-        if (index.primary()) {
+        if (index.isPrimaryKey()) {
             return choose(partition, "", "pkey", isFree);
         }
         List<String> columns =

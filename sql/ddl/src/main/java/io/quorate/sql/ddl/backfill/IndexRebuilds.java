@@ -49,7 +49,7 @@ public final class IndexRebuilds {
         session.changes().lock(DdlLock.ALTER, found);
         TableDescriptor table = current(found, session);
         if (table.primary().name().equals(name)) {
-            TableRewrites.rekey(table, table, session);
+            TableRewrites.rekey(table, DeferrableKeys.converted(table, session), session);
         } else if (table.secondary().stream().anyMatch(index -> index.name().equals(name))) {
             rebuildSecondary(table, index -> index.name().equals(name), session);
         } else {

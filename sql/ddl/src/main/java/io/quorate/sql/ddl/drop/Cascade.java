@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.dependency.Dependency;
 import io.quorate.sql.catalog.dependency.DependencyGraph;
 import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.catalog.reference.Reference.Type;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -160,8 +161,9 @@ public final class Cascade {
     private List<Dependency> dependentsOf(CommentTarget address) {
         List<Dependency> edges = new ArrayList<>(graph.to(address));
         if (graph.holderOf(address) instanceof TableDescriptor table
-                && table.primary().oid() == address.objectOid()
-                && (named.contains(address) || losesIncludedColumn(table))) {
+                && table.primaryKey() instanceof IndexDescriptor key
+                && key.oid() == address.objectOid()
+                && (named.contains(address) || losesIncludedColumn(table, key))) {
             edges.addAll(
                     graph.toPrimaryKey(
                             table, query -> session.definitions().reliesOnKey(query, table)));
@@ -171,8 +173,8 @@ public final class Cascade {
     }
 
     /// Whether an INCLUDE column of the primary key is dropped. The views that group by the key need not read that column.
-    private boolean losesIncludedColumn(TableDescriptor table) {
-        return table.primary().includedIds().stream()
+    private boolean losesIncludedColumn(TableDescriptor table, IndexDescriptor key) {
+        return key.includedIds().stream()
                 .anyMatch(id ->
                         visited.contains(
                                 new CommentTarget(CommentTarget.RELATION, table.oid(), id)));

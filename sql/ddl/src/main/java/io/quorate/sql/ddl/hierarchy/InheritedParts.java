@@ -134,13 +134,15 @@ final class InheritedParts {
     private static void requireMergeable(
             CheckDescriptor check, CheckDescriptor own, TableDescriptor child) {
         boolean isNoInherit = child.inheritance().noInherit().contains(own.oid());
-        if (isNoInherit || (check.validated() && !own.validated())) {
+        if (isNoInherit
+                || (check.isEnforced() && !own.isEnforced())
+                || (check.validated() && !own.validated())) {
             throw new QuorateException(
                     ErrorCode.INVALID_OBJECT_DEFINITION,
                     "constraint \"%s\" conflicts with %s constraint on child table \"%s\""
                             .formatted(
                                     check.name(),
-                                    isNoInherit ? "non-inherited" : "NOT VALID",
+                                    isNoInherit ? "non-inherited" : own.validity().sql().strip(),
                                     child.name()));
         }
     }
@@ -199,7 +201,7 @@ final class InheritedParts {
         if (index.isDistinct()) {
             PartitionKeys.checkKey(
                     partition,
-                    index.primary() ? "PRIMARY KEY" : "UNIQUE",
+                    index.isPrimaryKey() ? "PRIMARY KEY" : "UNIQUE",
                     parent.columnsOf(index).stream()
                             .limit(index.columnIds().size())
                             .filter(column -> !column.isHidden())
@@ -229,7 +231,13 @@ final class InheritedParts {
             TableDescriptor parent) {
         List<ColumnDescriptor> ownColumns = columnsAndPredicate(own, partition);
         List<ColumnDescriptor> columns = columnsAndPredicate(index, parent);
-        return properties(own).equals(properties(index))
+        // The two forms of a deferrable primary key may sort differently, but have one equality.
+        boolean isAlike =
+                own.isPrimaryKey() && index.isPrimaryKey() && index.deferral().isDeferrable()
+                        ? own.deferral() == index.deferral()
+                                && own.columnIds().size() == index.columnIds().size()
+                        : properties(own).equals(properties(index));
+        return isAlike
                 && ownColumns.size() == columns.size()
                 && IntStream.range(0, columns.size())
                         .allMatch(i -> isSame(ownColumns.get(i), columns.get(i), partition));
@@ -245,6 +253,7 @@ final class InheritedParts {
                 index.withHashBuckets(0).attributes().stream()
                         .filter(each -> !(each instanceof IndexAttribute.UnicodeClasses))
                         .filter(each -> !(each instanceof IndexAttribute.LongTerms))
+                        .filter(each -> !(each instanceof IndexAttribute.PrimaryKey))
                         .map(IndexAttribute::withoutOptions)
                         .toList());
     }

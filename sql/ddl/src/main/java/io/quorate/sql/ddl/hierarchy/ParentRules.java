@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -124,10 +125,8 @@ final class ParentRules {
                 throw unlike("child table is missing column \"%s\"".formatted(column.name()));
             }
             requireAlike(own, column, child, schema);
-            if (column.notNull() && !own.notNull()) {
-                throw unlike(
-                        "column \"%s\" in child table must be marked NOT NULL"
-                                .formatted(column.name()));
+            if (parent.handsDownNotNull(column)) {
+                requireNotNull(own, column, child);
             }
         }
         parent.visibleColumns()
@@ -141,6 +140,7 @@ final class ParentRules {
             }
             // Earlier releases took the same condition under any name.
             if (own == null
+                    && check.isEnforced()
                     && child.checks().stream()
                             .noneMatch(
                                     each -> each.expressionSql().equals(check.expressionSql()))) {
@@ -166,6 +166,22 @@ final class ParentRules {
             throw unlike(
                     "column \"%s\" in child table must be a generated column"
                             .formatted(column.name()));
+        }
+    }
+
+    private static void requireNotNull(
+            ColumnDescriptor own, ColumnDescriptor column, TableDescriptor child) {
+        if (!child.rejectsNull(own)) {
+            throw unlike(
+                    "column \"%s\" in child table must be marked NOT NULL"
+                            .formatted(column.name()));
+        }
+        NotNullDescriptor named = child.notNullOn(own.name());
+        if (named != null && column.notNull() && !named.validated()) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_OBJECT_DEFINITION,
+                    "constraint \"%s\" conflicts with NOT VALID constraint on child table \"%s\""
+                            .formatted(named.name(), child.name()));
         }
     }
 

@@ -28,6 +28,7 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TableStatement.CreateTable;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -95,14 +96,15 @@ public final class Parentage {
                                 .withParents(
                                         parents.stream().map(TableDescriptor::oid).toList(), null)
                                 .withInheritedColumns(inheritedColumns)));
-        for (TableDescriptor parent : parents) {
-            Hierarchy.inheritableChecks(parent)
-                    .forEach(check ->
-                            parts.giveCheck(
-                                    check.withValidated(true),
-                                    table,
-                                    InheritedParts.checkNamed(check.name(), table) != null));
-        }
+        // A check is enforced if any parent enforces it.
+        parents.stream()
+                .flatMap(parent -> Hierarchy.inheritableChecks(parent).stream())
+                .sorted(Comparator.comparing(check -> !check.isEnforced()))
+                .forEach(check ->
+                        parts.giveCheck(
+                                check.withValidated(true),
+                                table,
+                                InheritedParts.checkNamed(check.name(), table) != null));
     }
 
     public void attach(TableDescriptor found, AlterAction.AttachPartition attach) {

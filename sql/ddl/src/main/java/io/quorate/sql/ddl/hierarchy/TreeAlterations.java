@@ -11,15 +11,16 @@ import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
+import io.quorate.sql.catalog.part.Validity;
 import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.NotNullNames;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.DeclaredNotNulls;
 import io.quorate.sql.ddl.table.IndexChanges;
-import io.quorate.sql.ddl.table.NotNullConstraints;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -66,23 +67,54 @@ public final class TreeAlterations {
 
     public void apply(List<AlterAction> step, TableDescriptor table) {
         AlterAction action = step.getFirst();
-        applyToTree(step.stream().map(each -> onColumn(each, table)).toList(), table);
+        if (action instanceof AlterAction.AddConstraint(Constraint.NotNullOn written, _)) {
+            addNotNull(written, table);
+        } else {
+            applyToTree(step.stream().map(each -> onColumn(each, table)).toList(), table);
+        }
         boolean isSkipped =
                 action instanceof AlterAction.AddColumn add
                         && table.column(add.column().name().text()) != null;
         if (!isSkipped) {
             DeclaredNotNulls notNulls = new DeclaredNotNulls();
             notNulls.add(action);
-            notNulls.applyTo(table, changes);
+            notNulls.applyTo(table, session);
+        }
+        // ONLY and USING INDEX can validate a constraint without reaching the children.
+        for (NotNullDescriptor old : table.notNulls()) {
+            if (!old.validated()
+                    && current(table).notNullNamed(old.name()) instanceof NotNullDescriptor now
+                    && now.validated()
+                    && !now.noInherit()) {
+                NotNullNames.requireInChildren(table.columnOf(old).name(), table, changes.known());
+            }
         }
     }
 
-    /// Turns ADD and DROP of a NOT NULL constraint into SET and DROP NOT NULL.
-    private static AlterAction onColumn(AlterAction action, TableDescriptor table) {
-        if (action instanceof AlterAction.AddConstraint(Constraint.NotNullOn written, _)) {
-            return new AlterAction.SetNotNull(
-                    NotNullConstraints.columnOf(written), action.position());
+    /// Prepares the tables for ADD NOT NULL. [NotNullNames] then stores the constraint in each.
+    private void addNotNull(Constraint.NotNullOn written, TableDescriptor table) {
+        Name name = DeclaredNotNulls.columnOf(written);
+        ColumnDescriptor column = ColumnChanges.columnOf(table, name.text());
+        boolean isInherited = !written.noInherit() || table.handsDownNotNull(column);
+        List<AlterAction> set = List.of(new AlterAction.SetNotNull(name, written.position()));
+        if (written.notValid()) {
+            if (isInherited && leavesChildrenOut(table)) {
+                throw invalid(ADDED);
+            }
+            changes.lock(DdlLock.ALTER, table);
+            // The new versions refuse writers that do not know the constraint.
+            for (TableDescriptor each : isInherited ? takeOver(table) : List.of(table)) {
+                changes.put(current(each).change().build());
+            }
+        } else if (isInherited) {
+            applyToTree(set, table);
+        } else {
+            alter(set, table);
         }
+    }
+
+    /// Turns DROP of a NOT NULL constraint into DROP NOT NULL.
+    private static AlterAction onColumn(AlterAction action, TableDescriptor table) {
         NotNullDescriptor dropped =
                 action instanceof AlterAction.DropConstraint drop
                         ? table.notNullNamed(drop.name().text())
@@ -181,6 +213,8 @@ public final class TreeAlterations {
         takeOver(found);
         TableDescriptor before = current(found);
         alter(step, before);
+        DeclaredNotNulls notNulls = new DeclaredNotNulls();
+        step.forEach(notNulls::add);
         TableDescriptor table = current(found);
         for (ColumnDescriptor column : table.visibleColumns()) {
             if (before.positionOf(column.id()) >= 0) {
@@ -195,7 +229,11 @@ public final class TreeAlterations {
                 throw invalid(
                         "cannot recursively add identity column to table that has child tables");
             }
-            childrenOf(table).forEach(child -> inheritColumn(column, child));
+            ColumnDescriptor inherited =
+                    notNulls.noInheritColumns().contains(column.name())
+                            ? column.withNotNull(false)
+                            : column;
+            childrenOf(table).forEach(child -> inheritColumn(inherited, child));
         }
         parts.handDown(before);
     }
@@ -449,10 +487,35 @@ public final class TreeAlterations {
                                 table)) {
             return false;
         }
+        if (check.notEnforced() && known.isEnforced()) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_OBJECT_DEFINITION,
+                    "constraint \"%s\" conflicts with NOT ENFORCED constraint on relation \"%s\""
+                            .formatted(known.name(), table.name()));
+        }
         session.notice(
                 "00000", "merging constraint \"" + known.name() + "\" with inherited definition");
         parts.link(table, known.oid(), 0);
+        if (!check.notEnforced() && !known.validated()) {
+            takeOver(table)
+                    .forEach(each -> enforce(known.name(), !check.notValid(), current(each)));
+        }
         return true;
+    }
+
+    /// Makes an inherited check as strict as the declaration that is merged with it.
+    private void enforce(String name, boolean validates, TableDescriptor table) {
+        List<CheckDescriptor> checks =
+                table.checks().stream()
+                        .map(each ->
+                                each.name().equals(name) && !each.isEnforced()
+                                        ? each.withValidity(Validity.NOT_VALID)
+                                        : each)
+                        .toList();
+        changes.put(table.withChecks(checks));
+        if (validates) {
+            alter(List.of(new AlterAction.ValidateConstraint(new Name(name, 0), 0)), table);
+        }
     }
 
     private void dropConstraint(AlterAction.DropConstraint drop, TableDescriptor table) {
@@ -499,7 +562,7 @@ public final class TreeAlterations {
     private void renameConstraint(AlterAction.RenameConstraint rename, TableDescriptor table) {
         String name = rename.from().text();
         NotNullDescriptor notNull = table.notNullNamed(name);
-        if (notNull == null && !isHandedDownCheck(name, table)) {
+        if (notNull == null ? !isHandedDownCheck(name, table) : notNull.noInherit()) {
             alter(List.of(rename), table);
             return;
         }
@@ -527,6 +590,11 @@ public final class TreeAlterations {
 
     private void validate(AlterAction.ValidateConstraint validate, TableDescriptor table) {
         String name = validate.name().text();
+        NotNullDescriptor notNull = table.notNullNamed(name);
+        if (notNull != null && !notNull.validated() && !notNull.noInherit()) {
+            validateNotNull(table.columnOf(notNull).name(), table);
+            return;
+        }
         CheckDescriptor check = InheritedParts.checkNamed(name, table);
         boolean reachesChildren =
                 check != null && !check.validated() && isHandedDownCheck(name, table);
@@ -536,6 +604,18 @@ public final class TreeAlterations {
         alterAll(
                 List.of(validate),
                 reachesChildren ? Hierarchy.tree(table, changes.known()) : List.of(table));
+    }
+
+    /// Validates the constraints of a column in a whole tree, where their names may differ.
+    private void validateNotNull(String column, TableDescriptor table) {
+        if (leavesChildrenOut(table)) {
+            throw invalid("constraint must be validated on child tables too");
+        }
+        for (TableDescriptor each : Hierarchy.tree(table, changes.known())) {
+            changes.lock(DdlLock.ONLINE, each);
+            ColumnChanges.validateNotNull(
+                    ColumnChanges.columnOf(current(each), column), current(each), session);
+        }
     }
 
     private void alterConstraint(AlterAction.AlterConstraint alter, TableDescriptor table) {
@@ -561,6 +641,7 @@ public final class TreeAlterations {
                                         new AlterAction.AlterConstraint(
                                                 new Name(copy, 0),
                                                 alter.deferral(),
+                                                alter.enforced(),
                                                 alter.position())),
                                 tableOf(each)));
     }

@@ -98,7 +98,9 @@ public final class PlacementOptions {
             return "\"colocate\" is off";
         }
         if (table.hasHiddenRowId()) {
-            return "it has no primary key";
+            return table.primaryKey() == null
+                    ? "it has no primary key"
+                    : "its primary key is deferrable";
         }
         ColocatedKeys.KeyType type = DatabasePlacement.keyTypeOf(table);
         if (type == null) {

@@ -40,6 +40,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +79,7 @@ public final class RegionAdmin {
             for (Compound.Row key : keys) {
                 splits.add(
                         each,
-                        each.index().primary()
+                        each.index().equals(keyIndexOf(each.table()))
                                 ? keyOf(each.table(), key, session)
                                 : entryOf(each, key, session));
             }
@@ -393,15 +394,21 @@ public final class RegionAdmin {
         }
     }
 
+    /// Returns the index in which SPLIT AT and TRANSFER LEADER look for the keys of a table.
+    public static IndexDescriptor keyIndexOf(TableDescriptor table) {
+        return Objects.requireNonNullElse(table.primaryKey(), table.primary());
+    }
+
     private static ByteSlice keyOf(TableDescriptor table, Compound.Row key, DdlSession session) {
-        int first = Buckets.typesOf(table.primary()).size();
-        if (table.hasHiddenRowId() && key.elements().size() > first) {
+        IndexDescriptor index = keyIndexOf(table);
+        int first = Buckets.typesOf(index).size();
+        if (index.columnIds().isEmpty() && key.elements().size() > first) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "table \"" + table.name() + "\" has no primary key to split at")
                     .withPosition(key.position());
         }
-        int[] positions = table.positionsOf(table.primary());
+        int[] positions = table.positionsOf(index);
         if (key.elements().isEmpty() || key.elements().size() > first + positions.length) {
             throw new QuorateException(
                             ErrorCode.SYNTAX_ERROR,
@@ -413,7 +420,7 @@ public final class RegionAdmin {
                                     + key.elements().size())
                     .withPosition(key.position());
         }
-        return encode(table, table.primary(), key, session);
+        return encode(table, index, key, session);
     }
 
     /// A key of a hash-sharded index begins with a bucket.

@@ -265,10 +265,16 @@ public final class UserTypes {
                                 "01000", "the name of a domain's NOT NULL constraint is not kept");
                     }
                 }
-                case Constraint.Null _ -> notNull = false;
+                case Constraint.Null _ -> {
+                    if (notNull) {
+                        session.notice(
+                                "01000", "NOT NULL before NULL has no effect, and is not kept");
+                    }
+                    notNull = false;
+                }
                 case Constraint.Default value ->
                         defaultSql = session.definitions().defaultValue(value.value(), name, base);
-                case Constraint.Check check -> {
+                case Constraint.Check check when !check.notEnforced() -> {
                     String sql = session.definitions().domainCheck(check.condition(), base);
                     checks.add(
                             new CheckDescriptor(

@@ -120,7 +120,9 @@ final class RowRewind {
                 live.referencesTo(above).forEach(each -> byKey.put(each.key().oid(), each));
             }
         }
-        return byKey.values().stream().filter(each -> !each.table().isPartitioned()).toList();
+        return byKey.values().stream()
+                .filter(each -> !each.table().isPartitioned() && each.key().isEnforced())
+                .toList();
     }
 
     private void rewind(Request request, History.Snapshot past, Set<Long> done) {

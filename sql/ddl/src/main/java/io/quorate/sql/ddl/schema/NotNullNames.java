@@ -22,7 +22,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /// Keeps the names of NOT NULL constraints in step with the flags of columns. After each DDL statement, every NOT NULL column of
-/// a database with [Difference#NAMED_NOT_NULL] has a [NotNullDescriptor], and no other column has one. `pg_dump` relies on that:
+/// a database with [Difference#NAMED_NOT_NULL] has a [NotNullDescriptor], and so has a column whose constraint is NOT VALID.
+/// `pg_dump` relies on that:
 /// it does not read the flag from such a database.
 public record NotNullNames(SchemaTransaction changes) {
     /// Covers the tables that a statement has created, changed or restored, and those of a database with another version.
@@ -55,8 +56,9 @@ public record NotNullNames(SchemaTransaction changes) {
             return;
         }
         if (schema.has(Difference.NAMED_NOT_NULL)) {
-            complete(table, Set.of(), Map.of());
+            complete(table, Set.of(), Set.of(), Map.of());
         } else if (!table.notNulls().isEmpty()) {
+            table.notNulls().forEach(each -> requirePlain(each, table));
             changes.put(table.withNotNulls(List.of()));
         }
     }
@@ -64,13 +66,24 @@ public record NotNullNames(SchemaTransaction changes) {
     /// Names the constraints of a table that have no name yet.
     ///
     /// @param declared the columns that the statement declares NOT NULL in this table itself
+    /// @param noInherit those of them that it declares only with NO INHERIT
     /// @param written by column, the names that the statement gives
-    public void complete(TableDescriptor table, Set<String> declared, Map<String, String> written) {
+    public void complete(
+            TableDescriptor table,
+            Set<String> declared,
+            Set<String> noInherit,
+            Map<String, String> written) {
         refuseSharedPartitions(table);
         table.inheritance().parents().forEach(this::update);
         Schema schema = schemaWith(table.oid());
         List<ColumnDescriptor> columns =
-                table.visibleColumns().stream().filter(ColumnDescriptor::notNull).toList();
+                table.visibleColumns().stream()
+                        .filter(each ->
+                                table.rejectsNull(each)
+                                        || declared.contains(each.name())
+                                        || !Hierarchy.notNullsAbove(each.name(), table, schema)
+                                                .isEmpty())
+                        .toList();
         int missing = columns.size() - table.notNulls().size();
         long nextOid = missing == 0 ? 0 : changes.newIds(missing);
         Set<String> given = new HashSet<>(written.values());
@@ -80,11 +93,21 @@ public record NotNullNames(SchemaTransaction changes) {
             List<NotNullDescriptor> above = Hierarchy.notNullsAbove(column.name(), table, schema);
             boolean isLocal = above.isEmpty() || declared.contains(column.name());
             NotNullDescriptor known = table.notNullOn(column.name());
+            // A column has one constraint, which is inherited if anything asks for that.
+            boolean isInherited =
+                    !above.isEmpty()
+                            || table.primaryKeyColumnIds().contains(column.id())
+                            || ((known == null || declared.contains(column.name()))
+                                    && !noInherit.contains(column.name()));
+            if (isInherited && column.notNull() && (known == null || known.noInherit())) {
+                requireInChildren(column.name(), table, schema);
+            }
             if (known != null) {
-                all.add(known.withLocal(known.isLocal() || isLocal));
+                all.add(
+                        (isInherited ? known.asInheritable() : known)
+                                .withLocal(known.isLocal() || isLocal));
                 continue;
             }
-            requireInChildren(column.name(), table, schema);
             String name = written.get(column.name());
             if (name == null) {
                 name =
@@ -98,7 +121,9 @@ public record NotNullNames(SchemaTransaction changes) {
                                                 !schema.hasConstraint(table.schema(), each)
                                                         && take.test(each));
             }
-            all.add(new NotNullDescriptor(nextOid++, name, column.id(), isLocal, true, false));
+            all.add(
+                    new NotNullDescriptor(
+                            nextOid++, name, column.id(), isLocal, column.notNull(), !isInherited));
         }
         if (!all.equals(table.notNulls())) {
             changes.put(table.withNotNulls(all));
@@ -106,7 +131,7 @@ public record NotNullNames(SchemaTransaction changes) {
     }
 
     /// The restore of a dump would hand the constraint down, and fail for the child's nulls.
-    private static void requireInChildren(String column, TableDescriptor table, Schema schema) {
+    public static void requireInChildren(String column, TableDescriptor table, Schema schema) {
         for (TableDescriptor child : schema.childrenOf(table)) {
             ColumnDescriptor own = child.column(column);
             if (own != null && !own.notNull()) {
@@ -115,8 +140,25 @@ public record NotNullNames(SchemaTransaction changes) {
                                 "column \"%s\" cannot be NOT NULL in table \"%s\" but not in its child \"%s\""
                                         .formatted(column, table.name(), child.name()))
                         .withHint(
-                                "Set NOT NULL in the child first, or use a CHECK constraint with NO INHERIT.");
+                                "Set NOT NULL in the child first, or add the constraint with NO INHERIT.");
             }
+        }
+    }
+
+    /// Refuses to discard a descriptor that says more than the column's flag.
+    private static void requirePlain(NotNullDescriptor notNull, TableDescriptor table) {
+        if (!notNull.validated() || notNull.noInherit()) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "NOT NULL constraint \"%s\" of table \"%s\" is %s, which needs POSTGRES_VERSION 18"
+                                    .formatted(
+                                            notNull.name(),
+                                            table.name(),
+                                            notNull.noInherit() ? "NO INHERIT" : "NOT VALID"))
+                    .withHint(
+                            notNull.noInherit()
+                                    ? "Replace it with a CHECK constraint."
+                                    : "Validate or drop it first.");
         }
     }
 

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlLock;
@@ -20,6 +21,7 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.build.Expressions;
 import io.quorate.sql.parse.ast.build.Statements;
+import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -64,11 +66,7 @@ public final class ColumnChanges {
                                     : "Use ALTER TABLE ... ALTER COLUMN ... SET GENERATED instead.");
         }
 
-        replace(
-                table,
-                column,
-                StoredExpressions.withExpression(column, value, table, session),
-                session);
+        replace(table, StoredExpressions.withExpression(column, value, table, session), session);
     }
 
     static void setNotNull(String columnName, TableDescriptor found, DdlSession session) {
@@ -77,14 +75,36 @@ public final class ColumnChanges {
         if (column.notNull()) {
             return;
         }
+        refuseNulls(column, table, session);
+        replace(table, column.withNotNull(true), session);
+    }
+
+    /// Validates a column's NOT NULL constraint. Writers obey it already, so they go on.
+    public static void validateNotNull(
+            ColumnDescriptor column, TableDescriptor table, DdlSession session) {
+        if (!column.notNull()) {
+            refuseNulls(column, table, session);
+            session.changes()
+                    .put(withColumn(table, column.withNotNull(true)).compatibleWith(table));
+        }
+    }
+
+    /// Throws 23502 if a row of the table itself has no value in the column.
+    static void refuseNulls(ColumnDescriptor column, TableDescriptor table, DdlSession session) {
+        Expression value = Expressions.column(column.name());
+        // IS NULL would also find a composite value whose fields are all null.
         Query nulls =
                 Statements.anyRow(
                         Relations.ownRows(table, null),
-                        Expressions.isNull(Expressions.column(column.name())));
-        if (!isProvedNotNull(column, table) && session.firstRow(nulls) != null) {
+                        column.type().kind() == TypeKind.RECORD
+                                ? new Condition.IsDistinct(
+                                        value, new Expression.NullLiteral(0), true, 0)
+                                : Expressions.isNull(value));
+        if (!column.notNull()
+                && !isProvedNotNull(column, table)
+                && session.firstRow(nulls) != null) {
             throw RowConversion.hasNull(table, column);
         }
-        replace(table, column, column.withNotNull(true), session);
     }
 
     /// A validated `CHECK (column IS NOT NULL)` spares the scan, during which writers would wait.
@@ -119,12 +139,14 @@ public final class ColumnChanges {
                             + table.name()
                             + "\" is an identity column");
         }
-        if (table.primary().columnIds().contains(column.id())) {
+        if (table.primaryKeyColumnIds().contains(column.id())) {
             throw new QuorateException(
                     ErrorCode.INVALID_TABLE_DEFINITION,
                     "column \"" + columnName + "\" is in a primary key");
         }
-        replace(table, column, column.withNotNull(false), session);
+        List<NotNullDescriptor> kept =
+                table.notNulls().stream().filter(each -> each.columnId() != column.id()).toList();
+        replace(table.withNotNulls(kept), column.withNotNull(false), session);
     }
 
     /// CHECK conditions follow; they name columns.
@@ -168,7 +190,6 @@ public final class ColumnChanges {
         }
         replace(
                 table.withChecks(checks).withColumns(columns, table.nextColumnId()),
-                column,
                 column.withName(to),
                 session);
     }
@@ -203,12 +224,13 @@ public final class ColumnChanges {
     }
 
     private static void replace(
-            TableDescriptor table,
-            ColumnDescriptor column,
-            ColumnDescriptor changed,
-            DdlSession session) {
+            TableDescriptor table, ColumnDescriptor changed, DdlSession session) {
+        session.changes().put(withColumn(table, changed));
+    }
+
+    private static TableDescriptor withColumn(TableDescriptor table, ColumnDescriptor changed) {
         List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
-        columns.replaceAll(each -> each.id() == column.id() ? changed : each);
-        session.changes().put(table.withColumns(columns, table.nextColumnId()));
+        columns.replaceAll(each -> each.id() == changed.id() ? changed : each);
+        return table.withColumns(columns, table.nextColumnId());
     }
 }

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
+import io.quorate.sql.catalog.part.Validity;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -84,7 +85,7 @@ public final class ConstraintChanges {
             DdlSession session) {
         SchemaTransaction changes = session.changes();
         TableDescriptor target = ForeignKeys.referenced(written, found, changes.known(), session);
-        if (written.notValid() && found.hasPartitionKey()) {
+        if (written.notValid() && !written.notEnforced() && found.hasPartitionKey()) {
             throw new QuorateException(
                             changes.known().has(Difference.NEWER_FEATURES)
                                     ? ErrorCode.FEATURE_NOT_SUPPORTED
@@ -133,7 +134,7 @@ public final class ConstraintChanges {
         List<CheckDescriptor> checks = new ArrayList<>(table.checks());
         for (CheckDescriptor check : builder.buildChecks(table)) {
             refuseTaken(table, check.name());
-            if (validates) {
+            if (validates && check.isEnforced()) {
                 validate(check, table, session);
             }
             checks.add(check.withValidated(validates));
@@ -156,11 +157,17 @@ public final class ConstraintChanges {
                     ErrorCode.WRONG_OBJECT_TYPE,
                     shown + " is not a foreign key or check constraint");
         }
+        NotNullDescriptor notNull = table.notNullNamed(name);
+        if (notNull != null) {
+            ColumnChanges.validateNotNull(table.columnOf(notNull), table, session);
+            return;
+        }
         List<CheckDescriptor> checks = new ArrayList<>(table.checks());
         checks.replaceAll(check -> {
             if (check.validated() || !check.name().equals(name)) {
                 return check;
             }
+            requireEnforced(check.validity());
             validate(check, table, session);
             return check.withValidated(true);
         });
@@ -169,6 +176,7 @@ public final class ConstraintChanges {
             if (key.validated() || !key.name().equals(name)) {
                 return key;
             }
+            requireEnforced(key.validity());
             TableDescriptor referenced =
                     Check.present(
                             changes.known().table(key.referencedTable()),
@@ -178,6 +186,14 @@ public final class ConstraintChanges {
         });
         if (!checks.equals(table.checks()) || !keys.equals(table.foreignKeys())) {
             changes.put(table.withChecks(checks).withForeignKeys(keys).compatibleWith(table));
+        }
+    }
+
+    private static void requireEnforced(Validity validity) {
+        if (validity == Validity.NOT_ENFORCED) {
+            throw new QuorateException(
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "cannot validate NOT ENFORCED constraint");
         }
     }
 
@@ -227,16 +243,44 @@ public final class ConstraintChanges {
         }
         if (found.foreignKeys().stream().noneMatch(key -> key.name().equals(name))) {
             throw new QuorateException(
-                    ErrorCode.WRONG_OBJECT_TYPE, shown + " is not a foreign key constraint");
+                    ErrorCode.WRONG_OBJECT_TYPE,
+                    alter.enforced() != null && alter.deferral() == null
+                            ? "cannot alter enforceability of " + shown
+                            : shown + " is not a foreign key constraint");
         }
         session.changes().lock(DdlLock.ALTER, found);
         TableDescriptor table = TableChanges.current(session.changes(), found);
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
-        keys.replaceAll(key ->
-                key.name().equals(name) && alter.deferral() != null
-                        ? key.withDeferral(TableBuilder.deferral(alter.deferral()))
-                        : key);
-        session.changes().put(table.withForeignKeys(keys));
+        keys.replaceAll(key -> key.name().equals(name) ? altered(key, alter, table, session) : key);
+        session.changes().put(TableChanges.current(session.changes(), table).withForeignKeys(keys));
+    }
+
+    /// Applies ALTER CONSTRAINT to a key. One that becomes enforced is checked against all rows.
+    private static ForeignKeyDescriptor altered(
+            ForeignKeyDescriptor old,
+            AlterAction.AlterConstraint alter,
+            TableDescriptor table,
+            DdlSession session) {
+        Constraint.Deferral deferral = alter.deferral();
+        ForeignKeyDescriptor key =
+                deferral == null ? old : old.withDeferral(TableBuilder.deferral(deferral));
+        Boolean enforced = alter.enforced();
+        if (enforced == null || enforced == key.isEnforced()) {
+            return key;
+        }
+        SchemaTransaction changes = session.changes();
+        TableDescriptor target =
+                Check.present(
+                        changes.known().table(key.referencedTable()), "a referenced table exists");
+        List<TableDescriptor> referenced = Hierarchy.withPartitions(target, changes.known());
+        changes.lock(DdlLock.EXTEND, referenced);
+        if (!enforced) {
+            referenced.forEach(each -> session.refusePending(each, "ALTER TABLE"));
+            return key.withValidity(Validity.NOT_ENFORCED);
+        }
+        ForeignKeyDescriptor valid = key.withValidity(Validity.VALID);
+        ForeignKeys.validate(valid, table, TableChanges.current(changes, target), session);
+        return valid;
     }
 
     /// The index behind a key goes by the key's name.

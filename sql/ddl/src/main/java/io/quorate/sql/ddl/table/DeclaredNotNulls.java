@@ -1,10 +1,12 @@
 package io.quorate.sql.ddl.table;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.catalog.part.NotNullDescriptor;
+import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.NotNullNames;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// The NOT NULL constraints that a statement declares for one table. Once the flags of the columns are set, it gives the
 /// constraints their names, if the database keeps those.
 public final class DeclaredNotNulls {
-    private record Declared(String column, @Nullable String name) {}
+    private record Declared(String column, @Nullable String name, boolean noInherit) {}
 
     private final List<Declared> declared = new ArrayList<>();
 
@@ -41,34 +43,58 @@ public final class DeclaredNotNulls {
                                     : List.of());
             case AlterAction.AddColumn add -> add(add.column());
             case AlterAction.AddConstraint add -> add(add.constraint(), List.of());
-            case AlterAction.SetNotNull set -> add(set.column(), null);
+            case AlterAction.SetNotNull set -> add(set.column(), null, false);
             default -> {}
         }
     }
 
     private void add(Constraint constraint, List<Name> columns) {
         switch (constraint) {
-            case Constraint.NotNull written -> add(columns.getFirst(), written.name());
+            case Constraint.NotNull written -> add(columns.getFirst(), written.name(), false);
             case Constraint.NotNullOn written ->
-                    add(NotNullConstraints.columnOf(written), written.name());
+                    add(
+                            columns.isEmpty() ? columnOf(written) : columns.getFirst(),
+                            written.name(),
+                            written.noInherit());
+            case Constraint.Identity _ -> add(columns.getFirst(), null, false);
             case Constraint.Key key when key.primary() ->
-                    columns.forEach(column -> add(column, null));
+                    columns.forEach(column -> add(column, null, false));
             default -> {}
         }
     }
 
-    private void add(Name column, @Nullable Name name) {
-        declared.add(new Declared(column.text(), name == null ? null : name.text()));
+    private void add(Name column, @Nullable Name name, boolean noInherit) {
+        declared.add(new Declared(column.text(), name == null ? null : name.text(), noInherit));
     }
 
     /// LIKE copies the names.
     void addAllOf(TableDescriptor source) {
         source.notNulls()
                 .forEach(each ->
-                        declared.add(new Declared(source.columnOf(each).name(), each.name())));
+                        declared.add(
+                                new Declared(
+                                        source.columnOf(each).name(),
+                                        each.name(),
+                                        each.noInherit())));
     }
 
-    public void applyTo(TableDescriptor found, SchemaTransaction changes) {
+    public static Name columnOf(Constraint.NotNullOn ofTable) {
+        return Check.present(ofTable.column(), "a table constraint names its column");
+    }
+
+    /// Returns the columns whose declarations all say NO INHERIT.
+    public Set<String> noInheritColumns() {
+        Set<String> columns = new HashSet<>();
+        declared.stream().filter(Declared::noInherit).forEach(each -> columns.add(each.column()));
+        declared.stream()
+                .filter(each -> !each.noInherit())
+                .forEach(each -> columns.remove(each.column()));
+        return columns;
+    }
+
+    /// Stores the constraints. That of a column whose flag is not set is NOT VALID.
+    public void applyTo(TableDescriptor found, DdlSession session) {
+        SchemaTransaction changes = session.changes();
         if (declared.isEmpty() || !changes.known().has(Difference.NAMED_NOT_NULL)) {
             return;
         }
@@ -82,7 +108,26 @@ public final class DeclaredNotNulls {
                 names.put(each.column(), each.name());
             }
         }
-        new NotNullNames(changes).complete(table, columns, names);
+        new NotNullNames(changes).complete(table, columns, noInheritColumns(), names);
+        declared.stream()
+                .filter(Declared::noInherit)
+                .forEach(each ->
+                        checkNoInherit(
+                                each.column(), TableChanges.current(changes, table), session));
+    }
+
+    private static void checkNoInherit(String column, TableDescriptor table, DdlSession session) {
+        if (table.hasPartitionKey()) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "not-null constraints on partitioned tables cannot be NO INHERIT");
+        }
+        if (table.handsDownNotNull(ColumnChanges.columnOf(table, column))) {
+            session.notice(
+                    "01000",
+                    "NO INHERIT has no effect: column \"%s\" has an inheritable NOT NULL too"
+                            .formatted(column));
+        }
     }
 
     /// @param earlier by column, the statement's names so far

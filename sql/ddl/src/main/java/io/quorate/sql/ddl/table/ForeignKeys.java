@@ -134,7 +134,7 @@ public final class ForeignKeys {
                         action(written.onDelete().kind()),
                         settable(written, table, columnIds),
                         TableBuilder.deferral(written.deferral()),
-                        Validity.VALID);
+                        written.notEnforced() ? Validity.NOT_ENFORCED : Validity.VALID);
         refuseWritesToGenerated(key, table);
         checkTypes(key, table, referenced);
         return key;
@@ -185,13 +185,14 @@ public final class ForeignKeys {
     }
 
     private static List<String> primaryKey(TableDescriptor table, Schema schema) {
-        if (table.hasHiddenRowId() || !Hierarchy.isComplete(table.primary(), table, schema)) {
+        IndexDescriptor key = table.primaryKey();
+        if (key == null || !Hierarchy.isComplete(key, table, schema)) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_OBJECT,
                     "there is no primary key for referenced table \"" + table.name() + "\"");
         }
         List<String> names = new ArrayList<>();
-        for (int position : table.positionsOf(table.primary())) {
+        for (int position : table.positionsOf(key)) {
             names.add(table.columns().get(position).name());
         }
         return names;
@@ -213,7 +214,7 @@ public final class ForeignKeys {
             throw new QuorateException(
                     ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
                     "cannot use a deferrable "
-                            + (deferrable.primary() ? "primary key" : "unique constraint")
+                            + (deferrable.isPrimaryKey() ? "primary key" : "unique constraint")
                             + " for referenced table \""
                             + table.name()
                             + "\"");
@@ -330,12 +331,15 @@ public final class ForeignKeys {
         return chosen;
     }
 
-    /// 23503 where a row refers to nothing.
+    /// 23503 where a row refers to nothing, unless the key is NOT ENFORCED.
     public static void validate(
             ForeignKeyDescriptor key,
             TableDescriptor table,
             TableDescriptor referenced,
             DdlSession session) {
+        if (!key.isEnforced()) {
+            return;
+        }
         @Nullable Object[] orphan =
                 session.firstRow(orphans(key, table, referenced, session.changes().known()));
         if (orphan == null) {
@@ -443,6 +447,9 @@ public final class ForeignKeys {
             TableDescriptor referenced,
             DdlSession session) {
         ForeignKeyDescriptor key = reference.key();
+        if (!key.isEnforced()) {
+            return;
+        }
         List<Expression> columns = columns("c", reference.table(), key.columnIds());
         List<Expression> matches =
                 matches(key, reference.table(), referenced, session.changes().known());

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.backfill.DeferrableKeys;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
@@ -205,9 +206,9 @@ public final class IndexChanges {
                         .withStorage(oid + 1, 1)
                         .withState(IndexDescriptor.State.VALID);
         TableDescriptor table = partition.withColumns(columns, nextId);
-        if (index.primary()) {
+        if (index.isPrimaryKey()) {
             refuseSecondPrimaryKey(partition, 0);
-            TableRewrites.rekey(partition, keyedBy(copy, table), session);
+            putPrimaryKey(copy, partition, table, session);
         } else if (isOnline) {
             copy = copy.withState(IndexDescriptor.State.DELETE_ONLY);
             changes.put(
@@ -314,8 +315,7 @@ public final class IndexChanges {
         }
     }
 
-    /// ADD PRIMARY KEY: the rows move under a new primary index, and with them every reference to
-    /// them in the other indexes.
+    /// ADD PRIMARY KEY.
     void addPrimaryKey(
             TableBuilder builder, TableBuilder.Key key, TableDescriptor found, DdlSession session) {
         refuseSecondPrimaryKey(found, key.position());
@@ -323,11 +323,33 @@ public final class IndexChanges {
         changes.lock(DdlLock.ALTER, found);
         TableDescriptor before = current(changes, found);
         IndexDescriptor primary = builder.index(key, 1, before.visibleColumns());
-        TableRewrites.rekey(before, keyedBy(primary, before), session);
+        putPrimaryKey(primary, before, before, session);
+    }
+
+    /// Builds a new primary key. Unless it is deferrable, the rows move under it, and with them
+    /// every reference to them in the other indexes.
+    ///
+    /// @param table the next version of `before`, still without the key
+    private void putPrimaryKey(
+            IndexDescriptor declared,
+            TableDescriptor before,
+            TableDescriptor table,
+            DdlSession session) {
+        IndexDescriptor key = DeferrableKeys.indexFor(declared, table.columns(), session);
+        TableDescriptor keyed = withNotNullColumns(key, table);
+        if (key.primary()) {
+            TableRewrites.rekey(before, keyed.withPrimary(key), session);
+            return;
+        }
+        refuseDuplicates(before, key, session);
+        for (int position : before.positionsOf(key)) {
+            ColumnChanges.refuseNulls(before.columns().get(position), before, session);
+        }
+        add(session.changes(), keyed, key.withStorage(meta.allocateIds(1), 1), session);
     }
 
     static void refuseSecondPrimaryKey(TableDescriptor table, int position) {
-        if (!table.hasHiddenRowId()) {
+        if (table.primaryKey() != null) {
             throw new QuorateException(
                             ErrorCode.INVALID_TABLE_DEFINITION,
                             "multiple primary keys for table \""
@@ -337,21 +359,21 @@ public final class IndexChanges {
         }
     }
 
-    private static TableDescriptor keyedBy(IndexDescriptor primary, TableDescriptor table) {
+    private static TableDescriptor withNotNullColumns(
+            IndexDescriptor primary, TableDescriptor table) {
         List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
         columns.replaceAll(column ->
                 primary.columnIds().contains(column.id()) ? column.withNotNull(true) : column);
-        return table.withColumns(columns, table.nextColumnId()).withPrimary(primary);
+        return table.withColumns(columns, table.nextColumnId());
     }
 
-    /// ADD … USING INDEX. The index keeps its oid, and so the foreign keys that refer by it. A primary
-    /// key holds the rows, so the table is rewritten for it.
+    /// ADD … USING INDEX. The index keeps its oid, and so the foreign keys that refer by it.
     void adopt(
             Constraint.Key key,
             IndexDescriptor existing,
             TableDescriptor found,
             DdlSession session) {
-        TableBuilder.refuseDeferredPrimary(key);
+
         SchemaTransaction changes = session.changes();
         String name = key.name() == null ? existing.name() : key.name().text();
         if (!name.equals(existing.name())) {
@@ -377,11 +399,10 @@ public final class IndexChanges {
                 existing.asConstraint(name, key.primary())
                         .withDeferral(TableBuilder.deferral(key.deferral()));
         if (key.primary()) {
-            TableRewrites.rekey(
+            putPrimaryKey(
+                    IndexCollations.asPrimary(index, table, session),
                     table,
-                    keyedBy(
-                            IndexCollations.asPrimary(index, table, session),
-                            table.withoutIndex(index.oid())),
+                    table.withoutIndex(index.oid()),
                     session);
         } else if (index.unique()) {
             changes.put(table.withIndex(index));

@@ -140,7 +140,8 @@ public final class LikeClause {
                 builder.copiedCheck(
                         new Name(check.name(), clause.position()),
                         Parser.parseExpression(check.expressionSql()),
-                        table.inheritance().noInherit().contains(check.oid()));
+                        table.inheritance().noInherit().contains(check.oid()),
+                        check.isEnforced());
             }
         }
         if (includes("INDEXES")) {
@@ -156,6 +157,7 @@ public final class LikeClause {
         ColumnDescriptor copy =
                 column.generated(ColumnDescriptor.Generation.NONE, null)
                         .withIdentity(Identity.NONE)
+                        .withNotNull(table.rejectsNull(column))
                         .withMissing(null);
         if (column.identity() != Identity.NONE) {
             if (includes("IDENTITY")) {
@@ -196,7 +198,7 @@ public final class LikeClause {
             builder.copiedKey(
                     new TableBuilder.Key(
                             null,
-                            index.primary(),
+                            index.isPrimaryKey(),
                             columns,
                             included,
                             index.deferral(),
@@ -246,8 +248,10 @@ public final class LikeClause {
 
     private static boolean isCopy(
             TableDescriptor made, IndexDescriptor copy, TableDescriptor table, IndexDescriptor of) {
-        return copy.primary() == of.primary()
-                && copy.orders().equals(of.orders())
+        if (copy.isPrimaryKey() || of.isPrimaryKey()) {
+            return copy.isPrimaryKey() == of.isPrimaryKey();
+        }
+        return copy.orders().equals(of.orders())
                 && copy.attributes().equals(of.attributes())
                 && names(made, copy.columnIds()).equals(names(table, of.columnIds()))
                 && names(made, copy.includedIds()).equals(names(table, of.includedIds()));

@@ -26,7 +26,7 @@ public final class PartitionKeys {
                 parts == null ? Set.of() : Partitioning.ownIndexes(parts.partitions().stream());
         table.indexes().stream()
                 .filter(index ->
-                        index.unique()
+                        index.isDistinct()
                                 && !index.columnIds().isEmpty()
                                 && !ofPartitions.contains(index.oid()))
                 .forEach(index -> {
@@ -35,7 +35,7 @@ public final class PartitionKeys {
                     for (int position : table.positionsOf(index)) {
                         names.add(table.columns().get(position).name());
                     }
-                    checkKey(table, index.primary() ? "PRIMARY KEY" : "UNIQUE", names);
+                    checkKey(table, index.isPrimaryKey() ? "PRIMARY KEY" : "UNIQUE", names);
                 });
     }
 

@@ -17,7 +17,9 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.part.Validity;
 import io.quorate.sql.catalog.reference.BoundSql;
+import io.quorate.sql.ddl.backfill.DeferrableKeys;
 import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -122,7 +124,8 @@ public final class TableBuilder {
         }
     }
 
-    private record PendingCheck(@Nullable Name name, Expression condition, boolean noInherit) {}
+    private record PendingCheck(
+            @Nullable Name name, Expression condition, boolean noInherit, boolean isEnforced) {}
 
     /// A FOREIGN KEY whose other table is looked up once this one is there.
     private record PendingReference(Constraint.ForeignKey written, List<String> columns) {}
@@ -211,6 +214,10 @@ public final class TableBuilder {
         }
         for (Constraint constraint : definition.constraints()) {
             column = constrain(column, constraint);
+        }
+        if (definition.constraints().stream().anyMatch(Constraint.Null.class::isInstance)
+                && column.notNull()) {
+            noteIgnored("NULL of the NOT NULL column \"" + name + "\"");
         }
         add(column, known);
     }
@@ -303,7 +310,8 @@ public final class TableBuilder {
                     (each.identity() == Identity.NONE
                                     ? StoredExpressions.copied(each, session)
                                     : each.withIdentity(Identity.NONE).withDefault(null))
-                            .withMissing(null);
+                            .withMissing(null)
+                            .withNotNull(parent.handsDownNotNull(each));
             int known = positionOf(column.name());
             if (known < 0) {
                 columns.add(column.withId(nextColumnId++));
@@ -406,9 +414,9 @@ public final class TableBuilder {
                 numbered.withNotNull(true).withDefault(nextOf(sequence)).withIdentity(identity));
     }
 
-    void copiedCheck(Name name, Expression stored, boolean isNoInherit) {
+    void copiedCheck(Name name, Expression stored, boolean isNoInherit, boolean isEnforced) {
         Expression condition = session.definitions().builtInNames().qualifyHidden(stored);
-        checks.add(new PendingCheck(name, condition, isNoInherit));
+        checks.add(new PendingCheck(name, condition, isNoInherit, isEnforced));
     }
 
     void copiedKey(Key key) {
@@ -430,9 +438,8 @@ public final class TableBuilder {
                                     key, key.columns().stream().map(Name::text).toList()));
             case Constraint.Exclude exclude -> exclusions.add(exclude);
             case Constraint.NotNullOn written ->
-                    notNullColumns.add(NotNullConstraints.columnOf(written));
-            case Constraint.WithoutEffect clause ->
-                    session.notice("01000", clause.subject() + " has no effect, and is not kept");
+                    notNullColumns.add(DeclaredNotNulls.columnOf(written));
+            case Constraint.WithoutEffect clause -> noteIgnored(clause.subject());
             case Constraint.NotNull _,
                     Constraint.Null _,
                     Constraint.Default _,
@@ -452,7 +459,9 @@ public final class TableBuilder {
     }
 
     private void check(Constraint.Check check) {
-        checks.add(new PendingCheck(check.name(), check.condition(), check.noInherit()));
+        checks.add(
+                new PendingCheck(
+                        check.name(), check.condition(), check.noInherit(), !check.notEnforced()));
     }
 
     /// The table with the marks of the checks that [#buildChecks] has made.
@@ -521,8 +530,13 @@ public final class TableBuilder {
         IndexDescriptor primary =
                 primaryKey == null
                         ? IndexDescriptor.hiddenPrimary(keyId++)
-                        : index(primaryKey, keyId++, columns);
+                        : DeferrableKeys.indexFor(
+                                index(primaryKey, keyId++, columns), columns, session);
         List<IndexDescriptor> secondary = new ArrayList<>();
+        if (!primary.primary()) {
+            secondary.add(primary.withStorage(0, keyId++));
+            primary = IndexDescriptor.hiddenPrimary(1);
+        }
         for (Key key : all) {
             if (!key.primary()) {
                 secondary.add(index(key, keyId++, columns));
@@ -552,7 +566,8 @@ public final class TableBuilder {
                     new CheckDescriptor(
                             newIds.getAsLong(),
                             name,
-                            session.definitions().check(check.condition(), table)));
+                            session.definitions().check(check.condition(), table),
+                            check.isEnforced() ? Validity.VALID : Validity.NOT_ENFORCED));
             if (check.noInherit()) {
                 noInherit.add(built.getLast().oid());
             }
@@ -727,8 +742,7 @@ public final class TableBuilder {
                 yield column;
             }
             case Constraint.Null _ -> column;
-            case Constraint.Default value ->
-                    column.withDefault(StoredExpressions.draft(value.value()));
+            case Constraint.Default value -> withDefault(column, value);
             case Constraint.Check check -> {
                 check(check);
                 yield column;
@@ -746,6 +760,33 @@ public final class TableBuilder {
             case Constraint.Exclude exclude ->
                     throw DdlErrors.unsupported("EXCLUDE", exclude.position());
         };
+    }
+
+    private ColumnDescriptor withDefault(ColumnDescriptor column, Constraint.Default value) {
+        if (column.isGenerated() || column.identity() != Identity.NONE) {
+            throw new QuorateException(
+                            ErrorCode.SYNTAX_ERROR,
+                            "both default and %s specified for column \"%s\" of table \"%s\""
+                                    .formatted(
+                                            column.isGenerated()
+                                                    ? "generation expression"
+                                                    : "identity",
+                                            column.name(),
+                                            tableName))
+                    .withPosition(value.position());
+        }
+        noteReplacedDefault(column);
+        return column.withDefault(StoredExpressions.draft(value.value()));
+    }
+
+    private void noteReplacedDefault(ColumnDescriptor column) {
+        if (column.defaultSql() != null) {
+            noteIgnored("the earlier default of column \"" + column.name() + "\"");
+        }
+    }
+
+    private void noteIgnored(String subject) {
+        session.notice("01000", subject + " has no effect, and is not kept");
     }
 
     private ColumnDescriptor generated(ColumnDescriptor column, Constraint.Generated generated) {
@@ -775,7 +816,7 @@ public final class TableBuilder {
                             "cannot use an existing index in CREATE TABLE")
                     .withPosition(key.position());
         }
-        refuseDeferredPrimary(key);
+
         StorageHints.accept(HashSharding.others(key.storage()), key.tablespace(), session);
         add(
                 new Key(
@@ -800,14 +841,9 @@ public final class TableBuilder {
         keys.add(key);
     }
 
-    static void refuseDeferredPrimary(Constraint.Key key) {
-        if (key.primary() && key.deferral() == Constraint.Deferral.INITIALLY_DEFERRED) {
-            throw DdlErrors.unsupported("INITIALLY DEFERRED of a primary key", key.position());
-        }
-    }
-
     /// With a sequence of its own.
     ColumnDescriptor identity(ColumnDescriptor column, Constraint.Identity identity) {
+        noteReplacedDefault(column);
         SequenceDescriptor sequence = ownSequence(column, column.type(), identity.options());
         return column.withNotNull(true)
                 .withDefault(nextOf(sequence))

@@ -164,7 +164,9 @@ public final class TableChanges {
     /// SPLIT AT for a table, or for all partitions of one.
     public void split(List<TableDescriptor> tables, AlterAction.SplitAt split, DdlSession session) {
         regions.split(
-                tables.stream().map(table -> new Member(table, table.primary())).toList(),
+                tables.stream()
+                        .map(table -> new Member(table, RegionAdmin.keyIndexOf(table)))
+                        .toList(),
                 split.keys(),
                 session);
     }

@@ -182,7 +182,7 @@ public final class DomainChanges {
 
     private DomainType withConstraint(
             DomainType domain, Constraint constraint, DdlSession session) {
-        if (!(constraint instanceof Constraint.Check check)) {
+        if (!(constraint instanceof Constraint.Check check) || check.notEnforced()) {
             throw DdlErrors.unsupported("this constraint on a domain", constraint.position());
         }
         if (check.name() != null && hasCheck(domain, check.name())) {

@@ -8,8 +8,8 @@ import io.quorate.sql.catalog.part.Deferral;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
-import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.exec.constraint.DuplicateKey;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TransactionStatement.SetConstraints;
 import io.quorate.sql.session.runner.StatementRunner;
@@ -101,7 +101,10 @@ final class ConstraintModes {
             if (name.equals(index.constraint())) {
                 requireDeferrable(index.deferral(), name);
                 if (index.primary() && deferred) {
-                    throw DdlErrors.unsupported("deferring a primary key", 0);
+                    throw new QuorateException(
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "primary key \"" + name + "\" cannot be deferred")
+                            .withHint(DuplicateKey.REINDEX_HINT);
                 }
                 found.add(index.oid());
             }

@@ -85,6 +85,7 @@ public final class InformationColumns {
                 RowSet.Row row =
                         column(rows, table.schema(), table.name(), column.id(), column)
                                 .visibleTo(Readers.ofColumn(table, column.id()))
+                                .setYesNo("is_nullable", !table.rejectsNull(column))
                                 .setYesNo("is_updatable", true);
                 setType(row, schema, column.type(), "udt");
                 setDomain(row, schema.type(column.domain()));

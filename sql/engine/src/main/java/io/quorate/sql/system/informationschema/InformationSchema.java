@@ -184,22 +184,28 @@ public final class InformationSchema {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = IndexFamily.constraintName(index);
                 if (name != null && !index.isExclusion()) {
-                    tableConstraint(
-                            rows,
-                            table,
-                            name,
-                            index.primary() ? "PRIMARY KEY" : "UNIQUE",
-                            index.deferral());
+                    RowSet.Row row =
+                            tableConstraint(
+                                    rows,
+                                    table,
+                                    name,
+                                    index.isPrimaryKey() ? "PRIMARY KEY" : "UNIQUE",
+                                    index.deferral());
+                    if (!index.isPrimaryKey()) {
+                        row.setYesNo("nulls_distinct", !index.nullsNotDistinct());
+                    }
                 }
             }
             for (CheckDescriptor check : table.checks()) {
-                tableConstraint(rows, table, check.name(), "CHECK", Deferral.NOT_DEFERRABLE);
+                tableConstraint(rows, table, check.name(), "CHECK", Deferral.NOT_DEFERRABLE)
+                        .setYesNo("enforced", check.isEnforced());
             }
             for (ForeignKeyDescriptor key : table.foreignKeys()) {
-                tableConstraint(rows, table, key.name(), "FOREIGN KEY", key.deferral());
+                tableConstraint(rows, table, key.name(), "FOREIGN KEY", key.deferral())
+                        .setYesNo("enforced", key.isEnforced());
             }
             for (ColumnDescriptor column : table.columns()) {
-                if (column.notNull()) {
+                if (table.rejectsNull(column)) {
                     tableConstraint(
                             rows,
                             table,
@@ -211,9 +217,9 @@ public final class InformationSchema {
         }
     }
 
-    private void tableConstraint(
+    private RowSet.Row tableConstraint(
             RowSet rows, TableDescriptor table, String name, String type, Deferral deferral) {
-        constraint(rows, table, name)
+        return constraint(rows, table, name)
                 .visibleTo(Readers.ofConstraints(table))
                 .setDatabase("table_catalog")
                 .set("table_schema", table.schema())
@@ -344,7 +350,7 @@ public final class InformationSchema {
                         .set("check_clause", clauseOf(check, table, definitions));
             }
             for (ColumnDescriptor column : table.columns()) {
-                if (column.notNull()) {
+                if (table.rejectsNull(column)) {
                     constraint(rows, table, notNullName(schema, table, column))
                             .set("check_clause", column.name() + " IS NOT NULL");
                 }

@@ -283,6 +283,7 @@ public final class ClassFamily {
                                     : 1)
                     .set("atttypmod", typmod(column))
                     .set("attacl", RoleFamily.rights(schema, table.oid(), column.id()))
+                    .set("attnotnull", table.rejectsNull(column))
                     .set("atthasdef", hasDefault(column))
                     .set("attndims", column.dimensions())
                     .set("atthasmissing", column.missing() != null)

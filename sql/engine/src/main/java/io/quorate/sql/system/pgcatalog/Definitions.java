@@ -22,6 +22,7 @@ import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.part.UnboundText;
+import io.quorate.sql.catalog.part.Validity;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
@@ -202,7 +203,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                     + expression(check.part().expressionSql(), check.table(), pretty)
                     + ")"
                     + (check.table().inheritance().noInherit().contains(oid) ? " NO INHERIT" : "")
-                    + validity(check.part().validated());
+                    + check.part().validity().sql();
         }
         if (names.schema().typeWithPart(oid) instanceof TypeDescriptor.DomainType domain) {
             for (CheckDescriptor each : domain.checks()) {
@@ -210,13 +211,16 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                     return "CHECK ("
                             + expression(each.expressionSql(), null, pretty)
                             + ")"
-                            + validity(each.validated());
+                            + each.validity().sql();
                 }
             }
         }
         OfTable<NotNullDescriptor> notNull = names.objects().notNull(oid);
         if (notNull != null) {
-            return "NOT NULL " + Identifiers.quote(notNull.table().columnOf(notNull.part()).name());
+            return "NOT NULL "
+                    + Identifiers.quote(notNull.table().columnOf(notNull.part()).name())
+                    + (notNull.part().noInherit() ? " NO INHERIT" : "")
+                    + (notNull.part().validated() ? "" : Validity.NOT_VALID.sql());
         }
         OfTable<ForeignKeyDescriptor> foreignKey = names.objects().foreignKey(oid);
         if (foreignKey != null) {
@@ -230,7 +234,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
         if (exclusion != null) {
             return exclusion(key, exclusion, pretty);
         }
-        return (key.part().primary()
+        return (key.part().isPrimaryKey()
                         ? "PRIMARY KEY ("
                         : key.part().nullsNotDistinct()
                                 ? "UNIQUE NULLS NOT DISTINCT ("
@@ -289,11 +293,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                     .append(columnList(columns(table, key.onDeleteColumnIds())))
                     .append(')');
         }
-        return sql.append(key.deferral().sql()).append(validity(key.validated())).toString();
-    }
-
-    private static String validity(boolean validated) {
-        return validated ? "" : " NOT VALID";
+        return sql.append(key.deferral().sql()).append(key.validity().sql()).toString();
     }
 
     private static List<ColumnDescriptor> columns(TableDescriptor table, List<Integer> ids) {

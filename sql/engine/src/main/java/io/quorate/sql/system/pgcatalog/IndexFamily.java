@@ -83,7 +83,7 @@ public final class IndexFamily {
                     .set("indnkeyatts", columns.size())
                     .set("indisunique", index.isDistinct())
                     .set("indnullsnotdistinct", index.nullsNotDistinct())
-                    .set("indisprimary", index.primary())
+                    .set("indisprimary", index.isPrimaryKey())
                     .set(
                             "indisreplident",
                             schema.replication().identityOf(table.oid()).index() == index.oid())
@@ -237,7 +237,7 @@ public final class IndexFamily {
             String name = constraintName(index);
             if (name != null) {
                 List<ColumnDescriptor> columns = columns(table, index);
-                String type = index.primary() ? "p" : index.isExclusion() ? "x" : "u";
+                String type = index.isPrimaryKey() ? "p" : index.isExclusion() ? "x" : "u";
                 constraint(schema, rows, listed, index.oid(), name, type)
                         .set("conindid", index.oid())
                         .set("condeferrable", index.deferral().isDeferrable())
@@ -256,6 +256,7 @@ public final class IndexFamily {
                                     ? Hierarchy.parentsWithCheck(check.name(), table, schema)
                                     : 1)
                     .set("connoinherit", table.inheritance().noInherit().contains(check.oid()))
+                    .set("conenforced", check.isEnforced())
                     .set("convalidated", check.validated())
                     .set("conbin", check.expressionSql());
         }
@@ -265,7 +266,9 @@ public final class IndexFamily {
             constraint(schema, rows, listed, each.oid(), each.name(), "n")
                     .set("conkey", numbersOf(List.of(each.columnId())))
                     .set("conislocal", each.isLocal() || parents == 0)
-                    .set("coninhcount", parents);
+                    .set("coninhcount", parents)
+                    .set("convalidated", each.validated())
+                    .set("connoinherit", each.noInherit());
         }
         for (TriggerDescriptor trigger : table.triggers()) {
             if (trigger.constraint() != null) {
@@ -285,6 +288,7 @@ public final class IndexFamily {
         RowSet.Row row =
                 constraint(schema, rows, listed, key.oid(), key.name(), "f")
                         .set("convalidated", key.validated())
+                        .set("conenforced", key.isEnforced())
                         .set("conindid", key.referencedIndex())
                         .set("confrelid", key.referencedTable())
                         .set("confupdtype", key.onUpdate().code())

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 public record DuplicateKey(
         TableRows rows, IndexDescriptor index, SessionFormat format, Schema schema)
         implements DuplicateError {
+    /// The hint for a [deferrable row key][IndexDescriptor#isDeferrableRowKey].
+    public static final String REINDEX_HINT =
+            "This primary key has the format of an earlier release. REINDEX INDEX converts it, so that it can be deferred.";
+
     @Override
     public QuorateException of(ByteSlice key, ByteSlice value) {
         TableDescriptor table = rows.table();
@@ -63,16 +67,22 @@ public record DuplicateKey(
                             format));
             values.add(shown(table, position, row, format));
         }
-        return new QuorateException(
-                        ErrorCode.UNIQUE_VIOLATION,
-                        "duplicate key value violates unique constraint \"" + index.name() + "\"")
-                .withDetail(
-                        "Key ("
-                                + String.join(", ", names)
-                                + ")=("
-                                + String.join(", ", values)
-                                + ") already exists.")
-                .withObject(ErrorObject.ofConstraint(table.schema(), table.name(), index.name()));
+        QuorateException error =
+                new QuorateException(
+                                ErrorCode.UNIQUE_VIOLATION,
+                                "duplicate key value violates unique constraint \""
+                                        + index.name()
+                                        + "\"")
+                        .withDetail(
+                                "Key ("
+                                        + String.join(", ", names)
+                                        + ")=("
+                                        + String.join(", ", values)
+                                        + ") already exists.")
+                        .withObject(
+                                ErrorObject.ofConstraint(
+                                        table.schema(), table.name(), index.name()));
+        return index.isDeferrableRowKey() ? error.withHint(REINDEX_HINT) : error;
     }
 
     public static String shown(

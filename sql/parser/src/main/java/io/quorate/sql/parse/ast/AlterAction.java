@@ -57,7 +57,12 @@ public sealed interface AlterAction extends Node {
     record AddConstraint(Constraint constraint, int position) implements AlterAction {}
 
     /// @param deferral null to keep it
-    record AlterConstraint(Name name, Constraint.@Nullable Deferral deferral, int position)
+    /// @param enforced null to keep that state
+    record AlterConstraint(
+            Name name,
+            Constraint.@Nullable Deferral deferral,
+            @Nullable Boolean enforced,
+            int position)
             implements AlterAction {}
 
     record ValidateConstraint(Name name, int position) implements AlterAction {}

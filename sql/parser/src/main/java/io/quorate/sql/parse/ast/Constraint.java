@@ -37,6 +37,7 @@ public sealed interface Constraint extends Node {
             Expression condition,
             boolean noInherit,
             boolean notValid,
+            boolean notEnforced,
             int position)
             implements Constraint {}
 
@@ -76,6 +77,7 @@ public sealed interface Constraint extends Node {
             ReferentialAction onDelete,
             Deferral deferral,
             boolean notValid,
+            boolean notEnforced,
             int position)
             implements Constraint {
         public ForeignKey {

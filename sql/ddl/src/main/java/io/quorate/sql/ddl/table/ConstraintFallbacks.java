@@ -1,6 +1,6 @@
 package io.quorate.sql.ddl.table;
 
-import io.quorate.common.check.Check;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -15,10 +15,10 @@ import io.quorate.sql.parse.ast.build.Expressions;
 import io.quorate.sql.parse.ast.build.Trees;
 import org.jspecify.annotations.Nullable;
 
-/// Rewrites the NOT NULL constraints of PostgreSQL 18. A column's flag holds for all rows and all
-/// inheritors, so a constraint that is NOT VALID or NO INHERIT becomes a CHECK.
-public record NotNullConstraints(DdlSession session) {
-    /// Leaves only those that are valid and inherited.
+/// Replaces the constraints of PostgreSQL 18 that cannot be stored, each with a notice. The catalogs
+/// of version 15 cannot show a NOT NULL that is NOT VALID or NO INHERIT, so it becomes a CHECK there.
+/// Before cluster version 6 it does so in every database, and a NOT ENFORCED constraint is left out.
+public record ConstraintFallbacks(DdlSession session) {
     public TableStatement rewrite(TableStatement statement) {
         return (TableStatement) Trees.mapChildren(statement, part -> rewrite(part, null));
     }
@@ -33,21 +33,36 @@ public record NotNullConstraints(DdlSession session) {
             case ColumnDefinition definition ->
                     Trees.mapChildren(node, part -> rewrite(part, definition.name()));
             case Constraint.NotNullOn written when needsCheck(written) ->
-                    asCheck(written, column == null ? columnOf(written) : column);
+                    asCheck(written, column == null ? DeclaredNotNulls.columnOf(written) : column);
             case Constraint.NotNullOn written -> {
                 noteName(written);
                 yield written;
             }
+            case Constraint.Check check when check.notEnforced() && !storesStates() ->
+                    leftOut(check);
+            case Constraint.ForeignKey key when key.notEnforced() && !storesStates() ->
+                    leftOut(key);
             default -> node;
         };
     }
 
-    public static Name columnOf(Constraint.NotNullOn ofTable) {
-        return Check.present(ofTable.column(), "a table constraint names its column");
+    private boolean storesStates() {
+        return session.changes().allows(ClusterFeature.CONSTRAINT_STATES);
     }
 
-    private static boolean needsCheck(Constraint.NotNullOn written) {
-        return written.notValid() || written.noInherit();
+    private static Constraint leftOut(Constraint written) {
+        Name name = written.name();
+        return new Constraint.WithoutEffect(
+                name,
+                "NOT ENFORCED constraint" + (name == null ? "" : " \"" + name.text() + "\""),
+                written.position());
+    }
+
+    private boolean needsCheck(Constraint.NotNullOn written) {
+        return written.notValid()
+                || written.noInherit()
+                        && !(storesStates()
+                                && session.changes().known().has(Difference.NAMED_NOT_NULL));
     }
 
     private void noteName(Constraint.NotNullOn written) {
@@ -74,6 +89,7 @@ public record NotNullConstraints(DdlSession session) {
                         position),
                 written.noInherit(),
                 written.notValid(),
+                false,
                 position);
     }
 }

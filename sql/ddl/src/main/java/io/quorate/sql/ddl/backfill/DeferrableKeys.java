@@ -1,0 +1,59 @@
+package io.quorate.sql.ddl.backfill;
+
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.Deferral;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.collation.IndexCollations;
+import io.quorate.sql.ddl.schema.DdlSession;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Decides where a primary key is stored. An ordinary key addresses the rows. A deferrable key may
+/// repeat until the commit, so it gets a secondary index, and the rows get hidden ids.
+///
+/// Before cluster version 6, a deferrable key addresses the rows too, and cannot be deferred. Such a
+/// table keeps its form, its regions and its speed until REINDEX names the key.
+public final class DeferrableKeys {
+    private DeferrableKeys() {}
+
+    /// Returns the index to store for a new key. Only a deferrable primary key differs from the
+    /// declared index.
+    public static IndexDescriptor indexFor(
+            IndexDescriptor declared, List<ColumnDescriptor> columns, DdlSession session) {
+        if (!declared.isDeferrableRowKey()) {
+            return declared;
+        }
+        ClusterFeature feature = ClusterFeature.DEFERRED_PRIMARY_KEYS;
+        if (session.changes().allows(feature)) {
+            return declared.asSecondaryKey()
+                    .withoutIcuVersion()
+                    .withOrders(
+                            declared.columnIds().stream()
+                                    .flatMap(id -> columns.stream().filter(each -> each.id() == id))
+                                    .map(column -> IndexCollations.inKey(column, false, session))
+                                    .toList());
+        }
+        if (declared.deferral() == Deferral.INITIALLY_DEFERRED) {
+            throw ClusterFeature.refusal(feature.description(), feature.since());
+        }
+        session.warn(
+                "01000",
+                "primary key \"%s\" cannot be deferred until REINDEX INDEX rebuilds it under cluster version %d"
+                        .formatted(declared.name(), feature.since()));
+        return declared;
+    }
+
+    /// Returns the form in which REINDEX of the primary index writes a table.
+    static TableDescriptor converted(TableDescriptor table, DdlSession session) {
+        IndexDescriptor key = indexFor(table.primary(), table.columns(), session);
+        return key.primary()
+                ? table
+                : table.change()
+                        .primary(IndexDescriptor.hiddenPrimary(1))
+                        .secondary(
+                                Stream.concat(Stream.of(key), table.secondary().stream()).toList())
+                        .build();
+    }
+}
