@@ -30,16 +30,13 @@ ORDER BY 1
                 Files.readString(
                         Files.exists(Path.of(PAGE)) ? Path.of(PAGE) : Path.of("../..", PAGE));
         Functions functions = Functions.builtin();
-        try (PostgresServer server = PostgresServer.start();
-                PostgresConnection postgres = server.connect()) {
-            List<String> names = postgres.transcribe(CALLABLE).stream().skip(1).toList();
-            assertThat(names).contains("lower", "to_tsvector");
-            assertThat(
-                            names.stream()
-                                    .filter(name ->
-                                            !functions.exists(name)
-                                                    && !page.contains("`" + name + "`")))
-                    .isEmpty();
-        }
+        List<String> names = PinnedCatalog.rows(PostgresServer.REFERENCE, "functions", CALLABLE);
+        assertThat(names).contains("lower", "to_tsvector");
+        assertThat(
+                        names.stream()
+                                .filter(name ->
+                                        !functions.exists(name)
+                                                && !page.contains("`" + name + "`")))
+                .isEmpty();
     }
 }

@@ -154,27 +154,25 @@ class WholeFamiliesTest {
     }
 
     private void checkSettings(int major) throws Exception {
-        try (PostgresServer server = PostgresServer.start(major);
-                PostgresConnection postgres = server.connect()) {
-            // Only Debian's build has extension_destdir.
-            List<String> forms =
-                    rows(
-                            postgres.transcribe(
-                                    """
-                                    SELECT name, CASE vartype WHEN 'bool' THEN 'on|off' WHEN 'string' THEN '.*'
-                                                              WHEN 'enum' THEN array_to_string(enumvals, '|')
-                                                              ELSE '-?[0-9.]+' || CASE WHEN unit IS NULL THEN '' ELSE '[a-zA-Z]*' END END
-                                    FROM pg_settings WHERE name <> 'extension_destdir'
-                                    """));
-            assertThat(forms).hasSizeGreaterThan(340);
-            List<String> listed = rows(answer("SELECT name FROM pg_settings"));
-            for (String row : forms) {
-                String[] nameAndForm = row.split("\\|", 2);
-                String name = nameAndForm[0];
-                List<String> shown = answer("SHOW " + name);
-                assertThat(shown.getFirst()).isEqualTo(name).isIn(listed);
-                assertThat(shown.getLast()).as(name).matches(nameAndForm[1]);
-            }
+        // Only Debian's build has extension_destdir.
+        List<String> forms =
+                PinnedCatalog.rows(
+                        major,
+                        "settings",
+                        """
+                        SELECT name, CASE vartype WHEN 'bool' THEN 'on|off' WHEN 'string' THEN '.*'
+                                                  WHEN 'enum' THEN array_to_string(enumvals, '|')
+                                                  ELSE '-?[0-9.]+' || CASE WHEN unit IS NULL THEN '' ELSE '[a-zA-Z]*' END END
+                        FROM pg_settings WHERE name <> 'extension_destdir'
+                        """);
+        assertThat(forms).hasSizeGreaterThan(340);
+        List<String> listed = rows(answer("SELECT name FROM pg_settings"));
+        for (String row : forms) {
+            String[] nameAndForm = row.split("\\|", 2);
+            String name = nameAndForm[0];
+            List<String> shown = answer("SHOW " + name);
+            assertThat(shown.getFirst()).isEqualTo(name).isIn(listed);
+            assertThat(shown.getLast()).as(name).matches(nameAndForm[1]);
         }
     }
 
