@@ -9,8 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
-import io.quorate.testing.Scaled;
-import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -152,13 +150,11 @@ class UpgradeTest {
         }
     }
 
-    /// The fixtures from 0.3.0 on, each with the objects of its predecessor. Only the long tier opens one whose formats
-    /// are still the current ones.
+    /// The fixtures from 0.3.0 on, each with the objects of its predecessor.
     static List<Path> laterFixtures() {
-        return Tier.isLong() ? List.of(THIRD, FOURTH, FIFTH) : List.of(THIRD, FOURTH);
+        return List.of(THIRD, FOURTH, FIFTH);
     }
 
-    @Scaled
     @ParameterizedTest
     @MethodSource("laterFixtures")
     void dataIsReadWrittenAndAltered(Path fixture, @TempDir Path data) throws Exception {
@@ -178,7 +174,6 @@ class UpgradeTest {
         }
     }
 
-    @Scaled
     @ParameterizedTest
     @MethodSource("laterFixtures")
     void encryptedBackupIsRestored(Path fixture, @TempDir Path data, @TempDir Path backups)
@@ -195,7 +190,6 @@ class UpgradeTest {
     }
 
     /// `slots.sql` omits the 32-bit transaction id of Begin messages, which is not stored.
-    @Scaled
     @ParameterizedTest
     @MethodSource("laterFixtures")
     void slotDeliversItsUnconsumedChanges(Path fixture, @TempDir Path data) throws Exception {

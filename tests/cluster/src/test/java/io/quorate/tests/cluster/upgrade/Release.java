@@ -10,7 +10,7 @@ import java.nio.file.Path;
 /// A release that upgrades node by node: the installation that a system property names, or else one built from
 /// the git history.
 public enum Release {
-    V0_4_0("861d711d", 4, "quorate.release");
+    V0_5_0("e15b756d", 5, "quorate.release");
 
     private static final Path CHECKOUT = Path.of("../..");
 

@@ -55,8 +55,8 @@ final class RollingUpgradeTest {
     }
 
     @Test
-    void nodesOf040ServeWithNewOnesUntilTheUpgradeIsConfirmed() throws Exception {
-        Release release = Release.V0_4_0;
+    void nodesOf050ServeWithNewOnesUntilTheUpgradeIsConfirmed() throws Exception {
+        Release release = Release.V0_5_0;
         String old = release.classPath();
         int from = release.clusterVersion();
         int to = VersionRange.SUPPORTED.newest();

@@ -33,7 +33,7 @@ final class Traffic {
         void run(Client a, Client b) throws SQLException;
     }
 
-    /// Creates a table with a region for each node.
+    /// Creates tables with a region for each node.
     Traffic(List<String> urls) throws SQLException {
         this.urls = urls;
         try (Client client = new Client(urls.getFirst())) {
@@ -41,7 +41,12 @@ final class Traffic {
                     "CREATE TABLE account (id int PRIMARY KEY, owner text UNIQUE, balance int)",
                     "INSERT INTO account SELECT i, 'owner ' || i, 100 FROM generate_series(1, 300) i",
                     "ALTER TABLE account SPLIT AT (100), (200)",
-                    "CREATE SEQUENCE ticket");
+                    "CREATE SEQUENCE ticket",
+                    "CREATE TABLE member (id int PRIMARY KEY, email text, score int)",
+                    "CREATE UNIQUE INDEX ON member (lower(email))",
+                    "CREATE INDEX ON member (score) WHERE score % 2 = 0",
+                    "INSERT INTO member SELECT i, 'First' || i, i FROM generate_series(1, 30) i",
+                    "ALTER TABLE member SPLIT AT (10), (20)");
         }
     }
 
@@ -61,6 +66,8 @@ final class Traffic {
         onFirstNodes(1, "large statements", this::largeStatements);
         onEachNode("tenants", this::tenants);
         onEachNode("additions of version 4", this::additions);
+        onEachNode("additions of version 5", this::referenceTablesAndVectors);
+        onEachNode("computed indexes", this::computedIndexes);
         onEachNode("roles and databases", this::rolesAndDatabases);
         onEachNode("definitions", this::definitions);
         onEachNode("earlier definitions", this::earlierDefinitions);
@@ -315,6 +322,51 @@ final class Traffic {
         assertThat(b.column(update, "xmin"))
                 .doesNotContain(before)
                 .containsExactly(a.value(writer));
+    }
+
+    private void referenceTablesAndVectors(Client a, Client b) throws SQLException {
+        String name = newName();
+        a.run(
+                "CREATE EXTENSION IF NOT EXISTS vector",
+                "CREATE TABLE %s (id int PRIMARY KEY, n int) WITH (reference = true)"
+                        .formatted(name),
+                "INSERT INTO %s VALUES (1, 1)".formatted(name),
+                "CREATE TABLE %s_point (id int PRIMARY KEY, v vector(2))".formatted(name),
+                "CREATE INDEX ON %s_point USING hnsw (v vector_l2_ops)".formatted(name));
+        assertThat(b.value("SELECT n FROM " + name)).isEqualTo("1");
+        a.run("UPDATE %s SET n = 2".formatted(name));
+        assertThat(b.value("SELECT n FROM " + name)).isEqualTo("2");
+        b.run("INSERT INTO %s_point VALUES (1, '[0,0]'), (2, '[5,5]')".formatted(name));
+        a.run("SET enable_seqscan = off");
+        assertThat(
+                        a.value(
+                                "SELECT id FROM %s_point ORDER BY v <-> '[4,4]' LIMIT 1"
+                                        .formatted(name)))
+                .isEqualTo("2");
+        b.run("DROP TABLE %1$s, %1$s_point".formatted(name));
+    }
+
+    /// Changes rows that any release wrote, under a unique expression index and a partial index.
+    private void computedIndexes(Client a, Client b) throws SQLException {
+        String name = newName();
+        a.run(
+                "ALTER TABLE member SCATTER",
+                "BEGIN",
+                "DELETE FROM member WHERE id % 3 = 0",
+                "UPDATE member SET email = upper('%s_') || id, score = score + 1".formatted(name),
+                "INSERT INTO member SELECT i, 'First' || i, i FROM generate_series(3, 30, 3) i",
+                "COMMIT");
+        expect(b.sqlState("INSERT INTO member VALUES (99, '%s_1', 0)".formatted(name)), "23505");
+        b.run(
+                "INSERT INTO member VALUES (99, 'FIRST3', 0) ON CONFLICT (lower(email)) DO UPDATE SET score = 4",
+                "SET enable_seqscan = off");
+        assertThat(b.value("SELECT id FROM member WHERE lower(email) = '%s_29'".formatted(name)))
+                .isEqualTo("29");
+        assertThat(b.column("SELECT id FROM member WHERE score % 2 = 0 AND score > 0", "id"))
+                .hasSize(16)
+                .containsExactlyInAnyOrderElementsOf(
+                        a.column("SELECT id FROM member WHERE score & 1 = 0", "id"));
+        a.run("ADMIN CHECK TABLE member");
     }
 
     private void rolesAndDatabases(Client a, Client b) throws SQLException {
