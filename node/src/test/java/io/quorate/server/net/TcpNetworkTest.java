@@ -364,7 +364,7 @@ final class TcpNetworkTest {
         assertThat(answerTo(called, newest, newest + 1)).isInstanceOf(Frame.Reply.class);
         assertThat(answerTo(called, newest + 1, newest + 2).toString())
                 .contains("Refused", "upgrade the older node");
-        assertThat(answerTo(called, 2, 3).toString()).contains("Refused", "stop all nodes");
+        assertThat(answerTo(called, 2, 4).toString()).contains("Refused", "stop all nodes");
         assertThat(answerTo(called, 1, 1).toString()).contains("Refused", "stop all nodes");
     }
 

@@ -34,10 +34,11 @@ public final class VersionMigration {
     private static final long RETRY_NANOS = 200_000_000L;
     private static final int RETRIES_PER_NOTICE = 25;
 
-    /// A node consents by answering. Releases up to 0.4.0 lack the service.
+    /// A node consents by answering. The name includes the target, because release 0.5.0 answers
+    /// `migration-consent` at every start, even while it holds version 4.
     static final Service<Boolean, Boolean> CONSENT =
             new Service<>(
-                    "migration-consent",
+                    "migration-consent-" + TARGET,
                     Codecs.versioned(1, Codecs.NOTHING),
                     Codecs.versioned(1, Codecs.NOTHING));
 
@@ -62,7 +63,7 @@ public final class VersionMigration {
                         "other nodes run at cluster version %d, but an upgrade node by node needs version %d"
                                 .formatted(running.version(), TARGET))
                 .withHint(
-                        "Stop all nodes, then start them all with this release. To avoid the outage, upgrade to release 0.4.0 first, and confirm that upgrade if it is held.");
+                        "Stop all nodes, then start them all with this release. To avoid the outage, upgrade node by node to release 0.5.0 first (from version 2 or 3 by way of 0.4.0), and confirm a held upgrade with ADMIN UPGRADE CLUSTER.");
     }
 
     /// Returns once the node is at a supported version, which may take any time. Throws 55000 if it holds the retired version,
@@ -92,7 +93,7 @@ public final class VersionMigration {
                             "node %d holds the cluster at version %d, but this release supports version %s"
                                     .formatted(env.node().value(), held, VersionRange.SUPPORTED))
                     .withHint(
-                            "To give up that hold, and with it the way back, start the node with --hold-version %d. Or run ADMIN UPGRADE CLUSTER under release 0.4.0."
+                            "To give up that hold, and with it the way back, start the node with --hold-version %d. Or start the previous release again, since the data is unchanged, and confirm its upgrade with ADMIN UPGRADE CLUSTER."
                                     .formatted(TARGET));
         }
         consent();

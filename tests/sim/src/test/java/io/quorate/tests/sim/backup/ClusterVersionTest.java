@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// A backup is restored only into a cluster that has reached the version of its catalog.
 final class ClusterVersionTest {
     @Test
-    void aBackupOfVersionFourIsRestoredWhileThatVersionIsHeld(@TempDir Path directory) {
-        try (BackupCluster source = new BackupCluster(0, 0, new VersionRange(2, 4))) {
+    void aBackupOfVersionFiveIsRestoredWhileThatVersionIsHeld(@TempDir Path directory) {
+        try (BackupCluster source = new BackupCluster(0, 0, new VersionRange(4, 5))) {
             source.client(() -> {
                 source.sql("CREATE TABLE t (k int) WITH (colocate = off, leader_zone = a)");
                 source.sql("ALTER DATABASE quorate SET leader_zone = b");
@@ -22,7 +22,7 @@ final class ClusterVersionTest {
                 return true;
             });
         }
-        try (BackupCluster same = new BackupCluster(1, 1, new VersionRange(2, 4))) {
+        try (BackupCluster same = new BackupCluster(1, 1, new VersionRange(4, 5))) {
             same.client(() -> {
                 same.restore(directory, null);
                 assertThat(same.sql("SELECT unnest(reloptions) FROM pg_class WHERE relname = 't'"))
@@ -43,10 +43,10 @@ final class ClusterVersionTest {
                 return true;
             });
         }
-        try (BackupCluster held = new BackupCluster(1, 1, new VersionRange(4, 4))) {
+        try (BackupCluster held = new BackupCluster(1, 1, new VersionRange(5, 5))) {
             held.client(() -> {
                 assertThatThrownBy(() -> held.restore(directory, null))
-                        .hasMessage("this backup needs cluster version 5");
+                        .hasMessage("this backup needs cluster version 6");
                 assertThat(held.isClosedForRestore(0)).isFalse();
                 return true;
             });

@@ -6,8 +6,11 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario;
@@ -23,9 +26,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/// A cluster leaves version 3 only with all nodes stopped, and never against a hold.
+/// A cluster leaves a retired version only with all nodes stopped, and never against a hold.
 final class RetiredVersionTest {
-    private static final VersionRange OLD = new VersionRange(2, 3);
+    private static final VersionRange OLD = new VersionRange(2, 4);
+    private static final VersionRange PREVIOUS = new VersionRange(4, 5);
     private static final VersionRange NEW = VersionRange.SUPPORTED;
 
     private final Scenario scenario = new Scenario();
@@ -49,7 +53,7 @@ final class RetiredVersionTest {
         restart(NEW, 1);
         assertRefused("Stop all nodes");
         restart(OLD, 1);
-        assertServesAt(3);
+        assertServesAt(4);
     }
 
     @Test
@@ -58,43 +62,80 @@ final class RetiredVersionTest {
         restart(NEW, 1, 2);
         scenario.world.runFor(Duration.ofSeconds(10));
         restart(OLD, 1, 2, 3);
-        assertServesAt(3);
+        assertServesAt(4);
     }
 
     @Test
     void oneHoldStopsAllNodesUntilItIsReplaced() {
-        hold(2, 3);
+        hold(2, 4);
         restart(NEW, 1, 2, 3);
-        assertRefused("--hold-version 4");
+        assertRefused("--hold-version 5");
         scenario.world.runFor(Duration.ofSeconds(10));
         assertThat(cluster.running()).isEmpty();
-        hold(2, 4);
+        hold(2, 5);
         restart(NEW, 2);
-        assertServesAt(4);
+        assertServesAt(5);
         scenario.connect(1).run("ADMIN UPGRADE CLUSTER");
         assertServesAt(NEW.newest());
     }
 
     @Test
+    void aClusterThatThePreviousReleaseHoldsIsRefusedUntilItsUpgradeIsConfirmed() {
+        hold(2, 4);
+        restart(PREVIOUS, 1, 2, 3);
+        assertServesAt(4);
+        restart(NEW, 1);
+        assertRefused("other nodes run at cluster version 4");
+        restart(NEW, 1, 2, 3);
+        assertRefused("node 2 holds the cluster at version 4");
+        scenario.world.runFor(Duration.ofSeconds(10));
+
+        restart(PREVIOUS, 1, 2, 3);
+        assertServesAt(4);
+        scenario.connect(1).run("ADMIN UPGRADE CLUSTER");
+        restart(NEW, 2);
+        assertServesAt(5);
+        restart(NEW, 1, 3);
+        assertServesAt(NEW.newest());
+    }
+
+    @Test
+    void theConsentOfThePreviousReleaseDoesNotCount() {
+        hold(3, 4);
+        restart(NEW, 1, 2, 3);
+        assertRefused("node 3 holds");
+        // Release 0.5.0 serves this while it starts, and cannot describe its cluster yet.
+        Codec<Boolean> empty = Codecs.versioned(1, Codecs.NOTHING);
+        scenario.machine(3)
+                .env()
+                .network()
+                .serve(new Service<>("migration-consent", empty, empty), (_, _) -> true);
+        scenario.world.runFor(Duration.ofSeconds(10));
+        assertThat(cluster.running()).isEmpty();
+        restart(OLD, 1, 2, 3);
+        assertServesAt(4);
+    }
+
+    @Test
     void aMajorityGoesOnWhenToldToAndTheLateMemberFollows() {
-        hold(1, 4);
-        hold(3, 3);
+        hold(1, 5);
+        hold(3, 4);
         scenario.machine(3).kill();
         restart(NEW, 1, 2);
         await(() ->
-                cluster.running().stream().filter(node -> node.env().clusterVersion() == 4).count()
+                cluster.running().stream().filter(node -> node.env().clusterVersion() == 5).count()
                         == 2);
         scenario.world.runFor(Duration.ofSeconds(5));
         restart(NEW, 3);
-        assertServesAt(4);
+        assertServesAt(5);
         restart(OLD, 3);
-        assertRefused("the cluster runs at version 4");
+        assertRefused("the cluster runs at version 5");
     }
 
     @Test
     void aNodeThatKnowsTheNewVersionReportsItsEndedHold() {
         scenario.upgrade();
-        hold(3, 3);
+        hold(3, 4);
         Logger logger = (Logger) LoggerFactory.getLogger(VersionMigration.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.list = new CopyOnWriteArrayList<>();
@@ -109,7 +150,7 @@ final class RetiredVersionTest {
             logger.detachAppender(lines);
             logger.setLevel(before);
         }
-        assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains("held=3"));
+        assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains("held=4"));
     }
 
     @Test

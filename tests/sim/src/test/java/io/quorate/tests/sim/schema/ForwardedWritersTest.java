@@ -50,7 +50,7 @@ final class ForwardedWritersTest {
     @Test
     void duringAnUpgradeStatementsAreForwardedOnlyWithinARelease() {
         try (Scenario scenario = new Scenario()) {
-            scenario.startAs(new VersionRange(2, 4));
+            scenario.startAs(new VersionRange(4, 5));
             scenario.connect(1).run("CREATE TABLE t (id serial PRIMARY KEY, v int)");
             assertThat(forwardedAfterUpgradeOf(2, scenario)).isZero();
             assertThat(forwardedAfterUpgradeOf(1, scenario)).isPositive();

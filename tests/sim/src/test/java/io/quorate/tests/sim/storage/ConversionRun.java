@@ -101,7 +101,7 @@ final class ConversionRun implements AutoCloseable {
             split();
             world.runFor(Duration.ofMillis(random.between(200, 1_500)));
             assertThat(stores.values()).noneMatch(store -> new VersionEngine(store).usesSections());
-            cluster.restartAs(node, new VersionRange(3, 4));
+            cluster.restartAs(node, new VersionRange(3, VersionRange.SUPPORTED.oldest()));
             awaitOpen();
         }
         await(
