@@ -6,11 +6,13 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.stored.BoundIds;
+import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
+import java.util.function.UnaryOperator;
 
 /// Gives the objects of a database new ids, for a copy of it: ids are unique in the cluster.
 public final class Renumbering implements IdMap {
@@ -21,6 +23,7 @@ public final class Renumbering implements IdMap {
 
     private final BoundIds boundSql;
     private boolean changesIds;
+    private UnaryOperator<Collation> collations = UnaryOperator.identity();
 
     /// @param source the schema in which the old ids resolve
     /// @param objects those that are copied
@@ -50,6 +53,16 @@ public final class Renumbering implements IdMap {
     public void redirect(long old, long existing) {
         newIds.put(old, existing);
         changesIds |= old != existing;
+    }
+
+    /// Gives the copies other collations, for a database in which the predefined ones have other rules.
+    public void translateCollations(UnaryOperator<Collation> translation) {
+        collations = translation;
+    }
+
+    @Override
+    public Collation collation(Collation collation) {
+        return collations.apply(IdMap.super.collation(collation));
     }
 
     /// Whether the id, or that of the row type whose array it is, occurs in the descriptors.

@@ -113,6 +113,7 @@ public final class ObjectRestore {
         Renumbering numbers = new Renumbering(past, keepsIds ? List.of() : all, meta::allocateIds);
         schemaOids.forEach(numbers::redirect);
         prerequisites.redirect(numbers);
+        numbers.translateCollations(collation -> locale.translated(collation, live));
         List<RightsDescriptor> rights =
                 rightsOf(own.all(), isPrivate && schemaOids.isEmpty(), numbers);
         rights.addAll(rightsOf(others, false, numbers));
@@ -143,7 +144,8 @@ public final class ObjectRestore {
                 .filter(each -> each.owner() != RoleDirectory.SUPERUSER || each.grants() != null)
                 .forEach(changes::put);
         putComments(all, numbers);
-        tables.values().forEach(table -> locale.checkExpressions(table, session));
+        tables.values().forEach(table -> locale.checkBounds(table, session));
+        tables.values().forEach(table -> locale.adapt(table, session));
 
         own.tables()
                 .values()

@@ -2,26 +2,36 @@ package io.quorate.sql.ddl.restore;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Acls;
 import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.bind.resolve.PatternClasses;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.DatabaseLocale;
+import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.table.PartitionBounds;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.build.Expressions;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses to restore objects whose stored values may be wrong under the live database's locale. Databases from before and
+/// Adapts restored objects to the live database's locale, and refuses those that do not fit it. Databases from before and
 /// after cluster version 5 differ even with the same locale: in the classes of JSON paths, and for a locale of the C library
 /// also in the order and classes of text.
 record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
@@ -40,40 +50,71 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
         }
     }
 
-    /// Checks the collations of an old object's columns and keys, and the rules of a type.
+    /// Refuses a range type whose values may have their bounds in the wrong order now.
     void checkDefinition(CatalogObject object) {
-        boolean isAffected =
-                switch (object) {
-                    case TableDescriptor table ->
-                            table.columns().stream().anyMatch(column -> differs(column.collation()))
-                                    || table.indexes().stream()
-                                            .flatMap(index -> index.collations().stream())
-                                            .anyMatch(this::differs);
-                    case TypeDescriptor.CompositeType type ->
-                            type.collations().stream()
-                                    .anyMatch(field -> differs(field.collation()));
-                    case TypeDescriptor.RangeType range -> differsInOrder(range.subtype());
-                    case TypeDescriptor.DomainType domain ->
-                            differs(domain.collation())
-                                    || domain.checks().stream()
-                                            .anyMatch(check ->
-                                                    differsInOrder(domain.type())
-                                                            || (differsInPaths()
-                                                                    && check.expressionSql()
-                                                                            .contains(
-                                                                                    "like_regex")));
-                    default -> false;
-                };
-        if (isAffected) {
-            throw mismatch(object);
+        if (object instanceof TypeDescriptor.RangeType range && differsInOrder(range.subtype())) {
+            throw mismatch(
+                    object,
+                    "The bounds of its values depend on the locale's order, which differs.");
         }
     }
 
-    /// Checks the expressions of a restored table. They can be bound only once all objects are in the catalog.
-    void checkExpressions(TableDescriptor table, DdlSession session) {
-        if (!differsInText() && !differsInPaths()) {
+    /// Returns the form that a collation of the old database has in the live one.
+    Collation translated(Collation collation, Schema schema) {
+        if (!differs(collation)) {
+            return collation;
+        }
+        return collation.isDefault()
+                ? new Collation(collation.oid(), live.locale())
+                : Collations.describe(collation, schema).collation();
+    }
+
+    /// Rewrites a restored table that depends on the locale, and so computes its keys and stored columns again and checks its
+    /// constraints. Its expressions can be bound only once all objects are in the catalog.
+    void adapt(TableDescriptor table, DdlSession session) {
+        if ((!differsInText() && !differsInPaths())
+                || table.isPartitioned()
+                || !dependsOnLocale(table, session)) {
             return;
         }
+        Schema schema = session.changes().known();
+        // A USING clause makes the rewrite check the column's domains.
+        Map<Integer, Expression> using = new TreeMap<>();
+        table.visibleColumns().stream()
+                .filter(column -> !column.isGenerated() && hasDomain(column))
+                .forEach(column -> using.put(column.id(), Expressions.column(column.name())));
+        session.notice(
+                "00000",
+                "%s is rebuilt for the rules that locale \"%s\" has in this database"
+                        .formatted(session.described(table), live.name()));
+        try {
+            session.actAs(
+                    Acls.owner(schema, table.oid()),
+                    () -> TableRewrites.rewrite(table, table, using, session));
+        } catch (QuorateException error) {
+            if (!error.sqlState().startsWith("23")) {
+                throw error;
+            }
+            throw mismatch(table, "Under this database's rules, " + error.message() + ".");
+        }
+    }
+
+    /// Refuses a restored table whose partitions have empty or overlapping ranges in the live order.
+    void checkBounds(TableDescriptor table, DdlSession session) {
+        if (differsInText()
+                && table.isPartitioned()
+                && !new PartitionBounds(
+                                table,
+                                Hierarchy.boundsBelow(table, session.changes().known()),
+                                session)
+                        .areRangesDisjoint()) {
+            throw mismatch(
+                    table,
+                    "In this database's order, a range of its partitions is empty or overlaps another.");
+        }
+    }
+
+    private boolean dependsOnLocale(TableDescriptor table, DdlSession session) {
         Function<String, Expr> bind = sql -> session.definitions().bindKey(sql, table).value();
         Stream<String> computed =
                 Stream.concat(
@@ -81,12 +122,23 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
                         table.columns().stream()
                                 .filter(ColumnDescriptor::isGenerated)
                                 .map(column -> Objects.requireNonNull(column.defaultSql())));
-        if (computed.map(bind).anyMatch(this::mayDiffer)
-                || table.partitionKeys().stream()
+        return table.columns().stream()
+                        .anyMatch(column -> hasDomain(column) || differs(column.collation()))
+                || table.indexes().stream()
+                        .flatMap(index -> index.collations().stream())
+                        .anyMatch(this::differs)
+                || computed.map(bind).anyMatch(this::mayDiffer)
+                || Hierarchy.lineage(table, session.changes().known()).stream()
+                        .flatMap(each -> each.partitionKeys().stream())
                         .map(bind)
-                        .anyMatch(key -> differsInOrder(key.type()) || mayDiffer(key))) {
-            throw mismatch(table);
-        }
+                        .anyMatch(key -> differsInOrder(key.type()) || mayDiffer(key));
+    }
+
+    /// Whether a column may have a domain, also in the attributes of its type.
+    private static boolean hasDomain(ColumnDescriptor column) {
+        return column.domain() != 0
+                || Objects.requireNonNullElse(column.type().element(), column.type())
+                        .hasKnownFields();
     }
 
     private boolean mayDiffer(Expr expr) {
@@ -119,13 +171,12 @@ record RestoredLocale(DatabaseLocale past, DatabaseLocale live) {
         return past.appliesToPaths() != live.appliesToPaths();
     }
 
-    private QuorateException mismatch(CatalogObject object) {
+    private QuorateException mismatch(CatalogObject object, String detail) {
         return new QuorateException(
                         ErrorCode.COLLATION_MISMATCH,
                         "cannot restore %s \"%s\" into a database with locale \"%s\" of another release"
                                 .formatted(object.noun(), object.name(), live.name()))
-                .withDetail(
-                        "Its keys or constraints may depend on the locale's order or character classes, which differ.")
+                .withDetail(detail)
                 .withHint(
                         "Restore the whole database under another name, and copy the tables from there with pg_dump --load-via-partition-root.");
     }

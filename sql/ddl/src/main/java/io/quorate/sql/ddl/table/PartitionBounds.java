@@ -204,6 +204,25 @@ public final class PartitionBounds {
         return bound;
     }
 
+    /// Whether the ranges of the partitions are neither empty nor overlapping.
+    public boolean areRangesDisjoint() {
+        List<Bound.Range> ranges =
+                parts.partitions().stream()
+                        .map(Partition::bound)
+                        .filter(Bound.Range.class::isInstance)
+                        .map(Bound.Range.class::cast)
+                        .sorted((one, other) -> compare(one.from(), other.from()))
+                        .toList();
+        for (int i = 0; i < ranges.size(); i++) {
+            Bound.Range range = ranges.get(i);
+            if (compare(range.from(), range.to()) >= 0
+                    || (i > 0 && overlap(ranges.get(i - 1), range))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private QuorateException wrongKind() {
         return new QuorateException(
                 ErrorCode.INVALID_TABLE_DEFINITION,

@@ -23,8 +23,22 @@ class LocaleBackupTest {
             CREATE TABLE plain (id serial PRIMARY KEY CHECK (id > 0), name text CHECK (name <> ''));
             INSERT INTO plain (name) VALUES ('New York'), ('Newark');
             CREATE TABLE keyed (name text UNIQUE);
+            INSERT INTO keyed SELECT name FROM plain;
+            CREATE DOMAIN label AS text CHECK (VALUE <> '');
+            CREATE TABLE street (name label PRIMARY KEY, crosses text REFERENCES street, sign text COLLATE "en_US" UNIQUE,
+                is_early bool GENERATED ALWAYS AS (name < 'Newark') STORED);
+            INSERT INTO street SELECT name, name, name FROM plain;
+            CREATE DOMAIN early_name AS text CHECK (VALUE < 'Newark');
+            CREATE TABLE typed (name early_name);
+            INSERT INTO typed SELECT name FROM plain WHERE name < 'Newark';
+            CREATE TABLE reversed (name text) PARTITION BY RANGE (name);
+            CREATE TABLE below PARTITION OF reversed FOR VALUES FROM (MINVALUE) TO (least('New York', 'Newark'));
+            CREATE TABLE above PARTITION OF reversed FOR VALUES FROM ('Newark') TO (MAXVALUE);
             CREATE TABLE checked (name text CHECK (name < 'Newark'));
-            CREATE TABLE parted (name text) PARTITION BY RANGE (name);
+            INSERT INTO checked TABLE typed;
+            CREATE TABLE parted (name text PRIMARY KEY) PARTITION BY RANGE (name);
+            CREATE TABLE middle PARTITION OF parted FOR VALUES FROM ('M') TO ('P');
+            INSERT INTO parted TABLE keyed;
             CREATE TABLE matched (j jsonb, p jsonpath, b bool GENERATED ALWAYS AS (j @@ p) STORED);
             INSERT INTO town VALUES ('New York'), ('Newark')\
             """;
@@ -43,11 +57,26 @@ class LocaleBackupTest {
                 target.restorePart(newer, null, new Selection("english", null, "newer", null));
                 assertThat(target.sql(0, "older", READ)).containsExactly("New York", "Newark");
                 assertThat(target.sql(1, "newer", READ)).containsExactly("Newark", "New York");
-                target.sql(0, "english", "DROP TABLE plain");
-                target.restorePart(older, null, new Selection("english", "plain", null, null));
-                assertThat(target.sql(0, "english", READ.replace("town", "plain")))
+                for (String table : List.of("plain", "keyed", "street", "parted", "matched")) {
+                    target.sql(0, "english", "DROP TABLE " + table);
+                    target.restorePart(older, null, new Selection("english", table, null, null));
+                    target.sql(1, "english", "ADMIN CHECK TABLE " + table);
+                }
+                for (String table : List.of("plain", "keyed", "street", "parted")) {
+                    assertThat(target.sql(0, "english", READ.replace("town", table)))
+                            .as(table)
+                            .containsExactly("Newark", "New York");
+                }
+                assertThat(
+                                target.sql(
+                                        1,
+                                        "english",
+                                        "SELECT sign FROM street WHERE NOT is_early ORDER BY sign"))
                         .containsExactly("Newark", "New York");
-                for (String table : List.of("town", "keyed", "checked", "parted", "matched")) {
+                assertThatThrownBy(() ->
+                                target.sql(1, "english", "INSERT INTO keyed VALUES ('New York')"))
+                        .hasMessageContaining("duplicate key");
+                for (String table : List.of("town", "checked", "typed", "reversed")) {
                     target.sql(0, "english", "DROP TABLE " + table);
                     assertThatThrownBy(() ->
                                     target.restorePart(
