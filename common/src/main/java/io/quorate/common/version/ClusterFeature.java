@@ -38,6 +38,7 @@ public enum ClusterFeature {
     DIRECTORY_CLAIMS(6, "a record of the data directory that holds a node"),
     DEFERRED_PRIMARY_KEYS(6, "a deferred primary key"),
     CONSTRAINT_STATES(6, "a NOT ENFORCED constraint, or a NOT NULL with NOT VALID or NO INHERIT"),
+    COMPUTED_DATA(6, "a record of the built-ins that computed a table's data"),
     ;
 
     private final int since;

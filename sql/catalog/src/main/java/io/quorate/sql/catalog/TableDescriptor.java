@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ComputedData;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -52,6 +53,7 @@ import org.jspecify.annotations.Nullable;
 /// @param modifiersChecked whether the upgrade need not look for columns that an earlier release made too narrow
 /// @param isReference whether every node keeps a copy of it
 /// @param notNulls one for each NOT NULL column if its database names those constraints; otherwise empty
+/// @param computed how far its indexes and rows are known to agree with corrected built-ins
 public record TableDescriptor(
         long oid,
         String schema,
@@ -77,7 +79,8 @@ public record TableDescriptor(
         int rowsChangedIn,
         boolean modifiersChecked,
         boolean isReference,
-        List<NotNullDescriptor> notNulls)
+        List<NotNullDescriptor> notNulls,
+        ComputedData computed)
         implements Relation, CatalogObject.InSchema {
 
     /// A table's row type has the table's oid, and arrays of it that oid plus this.
@@ -154,6 +157,12 @@ public record TableDescriptor(
     public List<Integer> primaryKeyColumnIds() {
         IndexDescriptor key = primaryKey();
         return key == null ? List.of() : key.columnIds();
+    }
+
+    /// Whether it still has a key that it was created with. One that is added or rebuilt later gets a storage number.
+    public boolean hasOriginalKey() {
+        return indexes().stream()
+                .anyMatch(index -> index.storage() == 0 && !index.columnIds().isEmpty());
     }
 
     /// Whether rows are ordered by a hidden row id, because the primary key is absent or deferrable.
@@ -538,6 +547,11 @@ public record TableDescriptor(
         return sameVersion().set(TableDescriptor::modifiersChecked).to(true).build();
     }
 
+    /// The same version, with another [#computed].
+    public TableDescriptor withComputed(ComputedData newComputed) {
+        return sameVersion().set(TableDescriptor::computed).to(newComputed).build();
+    }
+
     /// Keeps the version: rows written before a block are valid after it, unless a change commits.
     public TableDescriptor withBlockedIn(long schemaVersion) {
         return sameVersion().set(TableDescriptor::blockedIn).to(schemaVersion).build();
@@ -621,6 +635,7 @@ public record TableDescriptor(
                 .map(TableDescriptor::partitioning, old -> old.renumbered(ids))
                 .map(TableDescriptor::inheritance, old -> old.renumbered(ids))
                 .map(TableDescriptor::rowSecurity, old -> old.renumbered(ids))
+                .map(TableDescriptor::computed, old -> old.renumbered(ids))
                 .build();
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ComputedData;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
@@ -53,7 +54,8 @@ public final class TableDraft {
                         0,
                         false,
                         false,
-                        List.of()));
+                        List.of(),
+                        ComputedData.UNKNOWN));
     }
 
     TableDraft(TableDescriptor previous) {

@@ -4,6 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -17,6 +19,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor.Generation;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.ComputedData;
 import io.quorate.sql.catalog.part.Deferral;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -70,6 +73,9 @@ public final class DescriptorCodec {
 
     /// Of a table with named NOT NULL constraints, from cluster version 5 on.
     private static final int WITH_NOT_NULLS = 23;
+
+    /// Of a table with [ComputedData], from cluster version 6 on.
+    private static final int WITH_COMPUTED_DATA = 24;
 
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
@@ -138,6 +144,8 @@ public final class DescriptorCodec {
 
     /// From this version on tables may be parted.
     private static final int PARTITIONS_SINCE = 11;
+
+    private static final Codec<ComputedData> COMPUTED_DATA = Codecs.of(ComputedData.class);
 
     /// A comment with what it is about.
     public record Comment(CommentTarget target, String text) {}
@@ -213,11 +221,17 @@ public final class DescriptorCodec {
         if (version >= WITH_NOT_NULLS) {
             PartCodecs.NOT_NULLS.write(table.notNulls(), out);
         }
+        if (version >= WITH_COMPUTED_DATA) {
+            COMPUTED_DATA.write(table.computed(), out);
+        }
         return out.toSlice();
     }
 
     /// The oldest version that has all parts of the table.
     private static int versionOf(TableDescriptor table) {
+        if (!table.computed().equals(ComputedData.UNKNOWN)) {
+            return WITH_COMPUTED_DATA;
+        }
         if (!table.notNulls().isEmpty()) {
             return WITH_NOT_NULLS;
         }
@@ -307,7 +321,8 @@ public final class DescriptorCodec {
                 version >= WITH_CHANGED_ROWS ? in.getVarInt() : 0,
                 version >= WITH_CHECKED_MODIFIERS && in.getBoolean(),
                 version >= WITH_REFERENCE && in.getBoolean(),
-                version >= WITH_NOT_NULLS ? PartCodecs.NOT_NULLS.read(in) : List.of());
+                version >= WITH_NOT_NULLS ? PartCodecs.NOT_NULLS.read(in) : List.of(),
+                version >= WITH_COMPUTED_DATA ? COMPUTED_DATA.read(in) : ComputedData.UNKNOWN);
     }
 
     public static ByteSlice write(ViewDescriptor view) {
@@ -430,12 +445,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_NOT_NULLS) {
+        if (version < 1 || version > WITH_COMPUTED_DATA) {
             throw new CorruptBytes(
                     "a descriptor of version "
                             + version
                             + ", this release reads 1 to "
-                            + WITH_NOT_NULLS);
+                            + WITH_COMPUTED_DATA);
         }
         return version;
     }

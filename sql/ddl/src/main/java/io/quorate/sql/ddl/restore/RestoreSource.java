@@ -5,11 +5,14 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ComputedData;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.sequence.CounterStore;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +61,14 @@ public record RestoreSource(
                                         .with(built));
             }
         }
-        return moved.withStatistics(table.statistics());
+        List<ComputedData.Entries> outdated = new ArrayList<>();
+        for (int i = 0; i < table.secondary().size(); i++) {
+            if (table.computed().isOutdated(table.secondary().get(i))) {
+                outdated.add(ComputedData.Entries.of(moved.secondary().get(i)));
+            }
+        }
+        return moved.withStatistics(table.statistics())
+                .withComputed(table.computed().withOutdated(outdated));
     }
 
     /// Without its unfinished indexes, with a warning for each.

@@ -23,6 +23,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.ComputedData;
 import io.quorate.sql.catalog.part.PartitionIndex;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
@@ -107,7 +108,7 @@ final class CatalogDiff {
         return footprint;
     }
 
-    /// Of committed changes. Statistics, write blocks and the check of modifiers do not count.
+    /// Of committed changes. Statistics, write blocks and the upgrade's records do not count.
     static Footprint ofCommitted(Catalog before, Catalog after) {
         return new CatalogDiff(before, after, CatalogDiff::isEquivalent).compute();
     }
@@ -123,7 +124,10 @@ final class CatalogDiff {
 
     private static Object definition(Object descriptor) {
         return descriptor instanceof TableDescriptor table
-                ? table.withStatistics(null).withBlockedIn(0).withModifiersChecked()
+                ? table.withStatistics(null)
+                        .withBlockedIn(0)
+                        .withModifiersChecked()
+                        .withComputed(ComputedData.UNKNOWN)
                 : descriptor;
     }
 

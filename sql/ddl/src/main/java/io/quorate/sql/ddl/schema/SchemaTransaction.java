@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
 import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.ComputedData;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.store.CatalogVersions;
 import io.quorate.sql.ddl.lease.SchemaPin;
@@ -293,6 +294,15 @@ public final class SchemaTransaction {
 
     public boolean allows(ClusterFeature feature) {
         return feature.isActive(manager.env());
+    }
+
+    /// Marks a new table as one in which upgrades have nothing to check.
+    public TableDescriptor markedAsNew(TableDescriptor table) {
+        TableDescriptor marked =
+                allows(ClusterFeature.CHECKED_MODIFIERS) ? table.withModifiersChecked() : table;
+        return allows(ClusterFeature.COMPUTED_DATA)
+                ? marked.withComputed(ComputedData.at(manager.env().clusterVersion()))
+                : marked;
     }
 
     // Changing objects.

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -552,9 +551,7 @@ public final class TableBuilder {
                         .secondary(secondary)
                         .nextColumnId(nextColumnId)
                         .build();
-        return session.changes().allows(ClusterFeature.CHECKED_MODIFIERS)
-                ? table.withModifiersChecked()
-                : table;
+        return session.changes().markedAsNew(table);
     }
 
     public List<CheckDescriptor> buildChecks(TableDescriptor table) {

@@ -7,6 +7,7 @@ import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ComputedData;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.RowSecurity;
@@ -67,7 +68,8 @@ public record RowFilters(
                         0,
                         false,
                         false,
-                        List.of());
+                        List.of(),
+                        ComputedData.UNKNOWN);
         BindContext names = new BindContext(schema.get(), List.of(), SessionFormat.DEFAULT);
         ComputedColumns computed =
                 new ComputedColumns(planner.computed(table, binder.generatedOf(table, names)));

@@ -1,0 +1,50 @@
+package io.quorate.sql.catalog.part;
+
+import io.quorate.sql.catalog.copy.IdMap;
+import java.util.List;
+
+/// Records how far the data that a table's expressions have computed is known to agree with today's built-in functions. A
+/// version of 0 is unknown: tables have this record from cluster version 6 on.
+///
+/// @param indexesVersion the cluster version with whose built-ins all indexes but the `outdated` ones agree
+/// @param rowsVersion the cluster version with whose built-ins the stored columns, checks and partition bounds agree
+/// @param outdated the index entries that the upgrade has to rebuild
+/// @param problems what the upgrade cannot mend, each with its remedy. They quote no row
+public record ComputedData(
+        int indexesVersion, int rowsVersion, List<Entries> outdated, List<String> problems) {
+    public static final ComputedData UNKNOWN = at(0);
+
+    /// Names the entries of an index by their key prefix. Every kind of rebuild changes the prefix, and so ends the listing.
+    public record Entries(long storage, int keyId) {
+        public static Entries of(IndexDescriptor index) {
+            return new Entries(index.storage(), index.keyId());
+        }
+    }
+
+    public ComputedData {
+        outdated = List.copyOf(outdated);
+        problems = List.copyOf(problems);
+    }
+
+    /// The record of a table that is created at a cluster version.
+    public static ComputedData at(int clusterVersion) {
+        return new ComputedData(clusterVersion, clusterVersion, List.of(), List.of());
+    }
+
+    public boolean isOutdated(IndexDescriptor index) {
+        return outdated.contains(Entries.of(index));
+    }
+
+    public ComputedData withOutdated(List<Entries> entries) {
+        return new ComputedData(indexesVersion, rowsVersion, entries, problems);
+    }
+
+    /// The record of a copy. The problems name the original, so the upgrade has to find them again.
+    public ComputedData renumbered(IdMap ids) {
+        List<Entries> copied =
+                outdated.stream()
+                        .map(each -> new Entries(ids.id(each.storage()), each.keyId()))
+                        .toList();
+        return new ComputedData(indexesVersion, rowsVersion, copied, List.of());
+    }
+}
