@@ -299,7 +299,7 @@ public final class QuorateSql
         }
     }
 
-    private @Nullable Catalog currentCatalog() {
+    @Nullable Catalog currentCatalog() {
         return schemas.leases().current();
     }
 
