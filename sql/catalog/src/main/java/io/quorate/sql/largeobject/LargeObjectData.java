@@ -11,6 +11,8 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -142,6 +144,31 @@ public final class LargeObjectData {
         byte[] last = Arrays.copyOf(pageAt(key).toByteArray(), (int) (size % PAGE_BYTES));
         transaction.statement().put(key, ByteSlice.wrap(last));
         deletePagesFrom(size / PAGE_BYTES + 1);
+    }
+
+    /// Returns a hash of the whole pages that a range of bytes touches.
+    public ByteSlice digest(long position, long length) {
+        MessageDigest digest;
+        try {
+            digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+        long start = Math.clamp(position, 0, BYTES_MAX);
+        long end = Math.min(start + length, BYTES_MAX + 1);
+        KeyRange range =
+                new KeyRange(keyOf(start / PAGE_BYTES), keyOf(Math.ceilDiv(end, PAGE_BYTES)));
+        try (Transaction.RowCursor pages = transaction.statement().scan(range, false, 0)) {
+            for (KeyValue row = pages.next(); row != null; row = pages.next()) {
+                Cancellation.step();
+                ByteWriter page = new ByteWriter();
+                page.putRaw(row.key());
+                page.putInt(row.value().length());
+                page.putRaw(row.value());
+                digest.update(page.intoSlice().toByteArray());
+            }
+        }
+        return ByteSlice.wrap(digest.digest());
     }
 
     void deletePagesFrom(long first) {

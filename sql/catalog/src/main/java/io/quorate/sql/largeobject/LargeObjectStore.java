@@ -35,7 +35,7 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
     public record Comment(long oid, String text) {}
 
     /// @param writer the start of the last transaction that changed the object
-    private record Header(LargeObject object, Timestamp writer) {}
+    public record Header(LargeObject object, Timestamp writer) {}
 
     /// Runs work as a statement of the transaction, and again if it meets a newer row.
     public <T> T inStatement(Supplier<T> work) {
@@ -114,13 +114,11 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
 
     /// Locks an existing object for a change, and returns its newest metadata.
     public LargeObject lock(long oid) {
-        return lock(oid, null);
+        return lockHeader(oid).object();
     }
 
-    /// As [#lock(long)], but throws SERIALIZATION_FAILURE if the object has changed.
-    ///
-    /// @param expected an earlier result of [#lastWriter]; null to accept any version
-    public LargeObject lock(long oid, @Nullable Timestamp expected) {
+    /// As [#lock], and also returns the object's last writer before this call.
+    public Header lockHeader(long oid) {
         ByteSlice key = Section.HEADERS.key(database, oid);
         ByteSlice value = transaction.statement().lockNewest(key, RowLock.UPDATE);
         if (value == null) {
@@ -130,17 +128,10 @@ public record LargeObjectStore(InternalTransaction transaction, long database) {
             throw LargeObject.missing(oid);
         }
         Header header = decode(value);
-        if (expected != null && !header.writer().equals(expected)) {
-            throw new QuorateException(
-                            ErrorCode.SERIALIZATION_FAILURE,
-                            "could not serialize access due to a concurrent change of large object "
-                                    + oid)
-                    .withHint("Run the transaction again.");
-        }
         if (!header.writer().equals(transaction.start())) {
             put(header.object());
         }
-        return header.object();
+        return header;
     }
 
     /// Locks the matching objects and hands each to `change`, in one statement.

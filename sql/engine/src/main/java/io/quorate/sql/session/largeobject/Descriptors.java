@@ -28,6 +28,9 @@ final class Descriptors implements TransactionListener {
 
     private boolean hasRead;
 
+    /// By oid, the changes that the transaction has waited for since it last read the object.
+    private PersistentTreeMap<Long, AwaitedChange> unread = PersistentTreeMap.empty();
+
     /// @param view what it reads; null for the current content
     /// @param serial how many were opened before it
     record Descriptor(
@@ -40,6 +43,7 @@ final class Descriptors implements TransactionListener {
 
     Descriptors(UndoLog undo, Reservation memory) {
         this.memory = memory;
+        undo.register(Set.of(UndoLog.Scope.SAVEPOINT), () -> unread, earlier -> unread = earlier);
         undo.register(
                 Set.of(UndoLog.Scope.ROW_RETRY, UndoLog.Scope.SCHEMA_RETRY),
                 () -> open,
@@ -77,6 +81,20 @@ final class Descriptors implements TransactionListener {
 
     void noteRead() {
         hasRead = true;
+    }
+
+    void noteAwaited(AwaitedChange change) {
+        unread = unread.with(change.oid(), change);
+    }
+
+    /// Records a read of the object's current version.
+    void noteCurrentRead(long oid) {
+        hasRead = true;
+        unread = unread.without(oid);
+    }
+
+    @Nullable AwaitedChange unreadChange(long oid) {
+        return unread.get(oid);
     }
 
     /// Whether the transaction has read the bytes or the size of some object.
@@ -120,6 +138,7 @@ final class Descriptors implements TransactionListener {
     @Override
     public void endTransaction(boolean committed) {
         hasRead = false;
+        unread = PersistentTreeMap.empty();
         if (!open.isEmpty()) {
             restore(PersistentTreeMap.empty());
         }

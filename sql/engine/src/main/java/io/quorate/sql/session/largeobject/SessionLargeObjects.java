@@ -1,6 +1,7 @@
 package io.quorate.sql.session.largeobject;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount;
@@ -21,9 +22,9 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Carries out a session's calls on large objects. A change is a statement inside the calling one, like that of a volatile
 /// routine. `lo_get` reads what the calling statement sees, and a read-only descriptor keeps that view.
@@ -33,6 +34,11 @@ public final class SessionLargeObjects {
     private final ActiveTransaction active;
     private final Descriptors descriptors;
     private final Runnable requireSessionTransaction;
+
+    /// A version of an object, and a view that shows it.
+    ///
+    /// @param writer null if there is no such object
+    private record Version(@Nullable Timestamp writer, Transaction.View view) {}
 
     /// The statement that calls a function.
     public interface Caller {
@@ -100,7 +106,7 @@ public final class SessionLargeObjects {
 
         @Override
         public ByteSlice get(long oid, long position, int length) {
-            descriptors.noteRead();
+            descriptors.noteCurrentRead(oid);
             return nested(
                     true,
                     () -> {
@@ -113,6 +119,8 @@ public final class SessionLargeObjects {
         public void put(long oid, long position, ByteSlice bytes) {
             change(
                     oid,
+                    position,
+                    bytes.length(),
                     object -> {
                         authorize(object, true);
                         store.data(oid).write(valid(position), bytes);
@@ -153,7 +161,11 @@ public final class SessionLargeObjects {
         @Override
         public void write(long number, ByteSlice bytes) {
             Descriptor open = writable(number);
-            change(open.oid(), _ -> store.data(open.oid()).write(open.position(), bytes));
+            change(
+                    open.oid(),
+                    open.position(),
+                    bytes.length(),
+                    _ -> store.data(open.oid()).write(open.position(), bytes));
             descriptors.move(number, open, open.position() + bytes.length());
         }
 
@@ -175,7 +187,11 @@ public final class SessionLargeObjects {
 
         @Override
         public void truncate(long number, long size) {
-            change(writable(number).oid(), object -> store.data(object.oid()).truncate(size));
+            change(
+                    writable(number).oid(),
+                    size,
+                    LargeObjectData.BYTES_MAX,
+                    object -> store.data(object.oid()).truncate(size));
         }
 
         private Descriptor writable(long number) {
@@ -192,6 +208,7 @@ public final class SessionLargeObjects {
             descriptors.noteRead();
             Transaction.View view = open.view();
             if (view == null) {
+                descriptors.noteCurrentRead(open.oid());
                 return readCurrent(read);
             }
             List<T> result = new ArrayList<>(1);
@@ -213,23 +230,36 @@ public final class SessionLargeObjects {
                     });
         }
 
-        /// Changes an object's bytes. After a read, the position or the bytes may derive from the current version, so the change
-        /// fails if it has to wait for a newer one.
-        private void change(long oid, Consumer<LargeObject> work) {
-            Timestamp current =
+        /// Changes a range of an object's bytes. After a read, the position or the bytes may derive from the current version. So if the
+        /// transaction has to wait for a newer version, it cannot change the pages that differ there until it has read again.
+        private void change(long oid, long position, long length, Consumer<LargeObject> work) {
+            Version seen =
                     descriptors.hasRead()
                             ? nested(
-                                            false,
-                                            () ->
-                                                    store.inStatement(() ->
-                                                            Optional.ofNullable(
-                                                                    store.lastWriter(oid))))
-                                    .orElse(null)
+                                    false,
+                                    () ->
+                                            store.inStatement(() ->
+                                                    new Version(
+                                                            store.lastWriter(oid), currentView())))
                             : null;
             change(() -> {
-                work.accept(store.lock(oid, current));
+                LargeObjectStore.Header locked = store.lockHeader(oid);
+                if (seen != null && !locked.writer().equals(seen.writer())) {
+                    descriptors.noteAwaited(new AwaitedChange(oid, seen.view(), currentView()));
+                }
+                // Privileges and the range are checked first. A failure undoes the writes.
+                work.accept(locked.object());
+                AwaitedChange unread = descriptors.unreadChange(oid);
+                if (unread != null && length > 0) {
+                    unread.requireUntouched(store, position, length);
+                }
                 return oid;
             });
+        }
+
+        private Transaction.View currentView() {
+            return Check.present(
+                    transaction.statement().view(), "a session's transaction has views");
         }
 
         private long change(Supplier<Long> work) {
