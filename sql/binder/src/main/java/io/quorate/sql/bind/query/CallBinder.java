@@ -12,6 +12,7 @@ import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollationBinder;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.resolve.OrderedSets;
+import io.quorate.sql.bind.resolve.ShortIds;
 import io.quorate.sql.bind.resolve.Sorting;
 import io.quorate.sql.bind.routine.Inlining;
 import io.quorate.sql.bind.routine.RoutineCalls;
@@ -305,7 +306,7 @@ final class CallBinder implements Subexpressions, OperatorBinder.RoutineCaller, 
                 }
                 yield function.function().name().equals("pg_typeof")
                         ? typeOf(call, Callee.of(function), coerced.getFirst())
-                        : new Expr.Call(Callee.of(function), coerced);
+                        : ShortIds.call(Callee.of(function), coerced);
             }
             case ResolvedRoutine.TypeConversion conversion -> {
                 requirePlain(call);

@@ -121,9 +121,7 @@ public final class OperatorBinder {
             return routines.call(function, values, site, position);
         }
         Callee callee = own == null ? builtIn(name, operands, position) : callee(own, operands);
-        return new Expr.Call(
-                ShortIds.operatorFor(callee, values.getFirst()),
-                coercer.toArguments(values, callee.argumentTypes(), position));
+        return ShortIds.call(callee, coercer.toArguments(values, callee.argumentTypes(), position));
     }
 
     /// Resolves the operator of an expression that calls it by itself, such as ANY.
