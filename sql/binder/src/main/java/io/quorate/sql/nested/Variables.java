@@ -54,6 +54,11 @@ public interface Variables {
 
     Precedence precedence();
 
+    /// The actual types of the inputs, if these are the variables of a routine with this name; otherwise null.
+    default @Nullable List<SqlType> inputsOf(String routineName) {
+        return null;
+    }
+
     /// By slot. A record is a list of [TypedDatum].
     @Nullable Object[] values();
 

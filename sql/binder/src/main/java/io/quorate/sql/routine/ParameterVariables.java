@@ -3,6 +3,7 @@ package io.quorate.sql.routine;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.nested.BodyType;
 import io.quorate.sql.nested.Variables;
+import io.quorate.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,13 @@ public record ParameterVariables(TypedRoutine routine, @Nullable Object[] values
         }
         BodyType type = routine.inputs().get(number - 1).type();
         return new Variable(number - 1, Variable.WHOLE, type.type(), type.declared(), null);
+    }
+
+    @Override
+    public @Nullable List<SqlType> inputsOf(String routineName) {
+        return routine.descriptor().name().equals(routineName)
+                ? routine.inputs().stream().map(each -> each.type().type()).toList()
+                : null;
     }
 
     @Override

@@ -446,6 +446,16 @@ final class Activation implements Variables, AutoCloseable {
     }
 
     @Override
+    public @Nullable List<SqlType> inputsOf(String routineName) {
+        return function.header().name().equals(routineName)
+                ? function.header().parameters().stream()
+                        .filter(each -> each.isInput())
+                        .map(each -> each.type().type())
+                        .toList()
+                : null;
+    }
+
+    @Override
     public Precedence precedence() {
         return function.precedence();
     }

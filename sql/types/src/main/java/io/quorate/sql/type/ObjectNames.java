@@ -14,6 +14,11 @@ public interface ObjectNames {
     /// The oid of a name as written, or null where there is no such object.
     @Nullable Long oidOf(SqlType regType, String name);
 
+    /// Whether `pg_proc` lists a routine that [#oidOf] has found.
+    default boolean listsRoutine(long oid) {
+        return true;
+    }
+
     /// The error for a name that stands for nothing.
     static QuorateException undefined(SqlType regType, String name) {
         return switch (regType.name()) {

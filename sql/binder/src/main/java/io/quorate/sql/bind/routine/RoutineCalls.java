@@ -151,13 +151,30 @@ public final class RoutineCalls {
                 }
             }
         }
+        WrittenArguments given = new WrittenArguments(types, written.names(), written.variadic());
+        Overloads.Match match = chooseAmong(overloads, mayBeBuiltIn, given, List.of());
+        if (match == null || !mayBeBuiltIn) {
+            return match;
+        }
+        List<Integer> competing =
+                OverloadedBuiltIns.competingWith(
+                        match, call.name().last(), types, overloads, binding);
+        return competing.isEmpty() ? match : chooseAmong(overloads, true, given, competing);
+    }
+
+    /// @param competing the oids of later built-ins that do not yield in this call
+    private Overloads.@Nullable Match chooseAmong(
+            List<Overload> overloads,
+            boolean mayBeBuiltIn,
+            WrittenArguments written,
+            List<Integer> competing) {
         return Overloads.choose(
                 call.name().parts(),
-                new WrittenArguments(types, written.names(), written.variadic()),
+                written,
                 overloads,
                 mayBeBuiltIn ? binding.functions() : null,
-                builtInRank(path),
-                this::yieldsToUsers,
+                builtInRank(binding.context().searchPath()),
+                oid -> yieldsToUsers(oid) && !competing.contains(oid),
                 coercer.rules());
     }
 

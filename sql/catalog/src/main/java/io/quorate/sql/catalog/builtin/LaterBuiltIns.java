@@ -2,6 +2,7 @@ package io.quorate.sql.catalog.builtin;
 
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeNames;
 import io.quorate.sql.type.Types;
@@ -10,9 +11,28 @@ import java.util.List;
 
 /// Tells which built-ins were added after users could create objects of their kind. An application may already use such
 /// a name, so an unqualified name means a later built-in only if no user's object on the search path fits. The place of
-/// `pg_catalog` in the path makes no difference.
+/// `pg_catalog` in the path makes no difference. The functions that [once competed][#onceCompeted] keep some calls.
 public final class LaterBuiltIns {
+    /// PostgreSQL 16 to 18 number their new functions in this range. Quorate's own follow it.
+    private static final long NEWER_OID_MIN = 6_273;
+
+    private static final long NEWER_OID_MAX = 8_999;
+
     private LaterBuiltIns() {}
+
+    /// Whether the catalogs show a function. A script may look there to decide whether it has to create its own.
+    public static boolean isListed(long function, Schema schema) {
+        return !postdatesPostgres15(function) || schema.has(Difference.NEWER_FUNCTIONS_LISTED);
+    }
+
+    public static boolean postdatesPostgres15(long function) {
+        return function >= NEWER_OID_MIN && function <= NEWER_OID_MAX;
+    }
+
+    /// Whether a later function came with 0.4.0, which chose between it and users' overloads by their types alone.
+    public static boolean onceCompeted(int function) {
+        return isFunction(function) && BuiltIn.FUNCTION.since(function) == 4;
+    }
 
     /// Also for aggregates, window functions and trigger functions.
     public static boolean isFunction(int oid) {

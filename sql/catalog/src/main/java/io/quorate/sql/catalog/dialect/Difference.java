@@ -12,6 +12,9 @@ public enum Difference {
     /// What PostgreSQL added after 15 and Quorate lacks, such as the [MissingFeatures], fails with 0A000.
     NEWER_FEATURES(16),
 
+    /// `pg_proc`, `pg_aggregate`, `to_regproc` and `to_regprocedure` show the functions that PostgreSQL added after 15.
+    NEWER_FUNCTIONS_LISTED(16),
+
     /// `pg_stat_statements` also has the columns of later releases, which exporters choose by the server's version.
     NEWER_STATEMENT_COLUMNS(17),
 

@@ -24,6 +24,11 @@ public record RecordedNames(ObjectNames names, Schema recorded) implements Objec
         return names.oidOf(regType, name);
     }
 
+    @Override
+    public boolean listsRoutine(long oid) {
+        return names.listsRoutine(oid);
+    }
+
     private void read(SqlType type) {
         if (type.kind() == TypeKind.ENUM) {
             recorded.type(type.oid());

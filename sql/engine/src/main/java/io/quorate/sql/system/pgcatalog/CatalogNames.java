@@ -90,6 +90,11 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
         };
     }
 
+    @Override
+    public boolean listsRoutine(long oid) {
+        return LaterBuiltIns.isListed(oid, schema());
+    }
+
     /// With its schema unless the name alone means it.
     private @Nullable String routineName(long oid) {
         RoutineDescriptor routine = schema().routine(oid);

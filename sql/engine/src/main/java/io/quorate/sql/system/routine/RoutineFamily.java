@@ -4,6 +4,7 @@ import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.LaterBuiltIns;
 import io.quorate.sql.function.AggregateFunction;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlFunction;
@@ -199,7 +200,10 @@ public final class RoutineFamily {
     }
 
     private List<Routine> installed(Schema schema) {
-        return functions.all().stream().filter(each -> isInstalled(each, schema)).toList();
+        return functions.all().stream()
+                .filter(each ->
+                        isInstalled(each, schema) && LaterBuiltIns.isListed(each.oid(), schema))
+                .toList();
     }
 
     private static boolean isInstalled(Routine routine, Schema schema) {

@@ -196,8 +196,9 @@ public final class SystemFunctions {
                 "to_regnamespace", (c, a) -> names(c).oidOf(SqlType.REGNAMESPACE, textAt(a, 0)));
         registry.function(
                 "to_regprocedure",
-                (c, a) -> names(c).oidOf(SqlType.REGPROCEDURE, signature(textAt(a, 0))));
-        registry.function("to_regproc", (c, a) -> names(c).oidOf(SqlType.REGPROC, textAt(a, 0)));
+                (c, a) -> listedRoutine(names(c), SqlType.REGPROCEDURE, signature(textAt(a, 0))));
+        registry.function(
+                "to_regproc", (c, a) -> listedRoutine(names(c), SqlType.REGPROC, textAt(a, 0)));
         registry.function("to_regclass", (c, a) -> names(c).oidOf(SqlType.REGCLASS, textAt(a, 0)));
         registry.function("to_regtype", (c, a) -> names(c).oidOf(SqlType.REGTYPE, textAt(a, 0)));
         registry.function("pg_num_nulls", (c, a) -> countNulls(a));
@@ -269,5 +270,11 @@ public final class SystemFunctions {
         }
         int end = type.isArray() ? name.lastIndexOf("[]") : name.length();
         return name.substring(0, end) + "(" + typmod + ")" + name.substring(end);
+    }
+
+    /// Finds a routine of `pg_proc`. A cast also finds the unlisted ones, because stored definitions may name them.
+    private static @Nullable Long listedRoutine(ObjectNames names, SqlType regType, String name) {
+        Long oid = names.oidOf(regType, name);
+        return oid != null && names.listsRoutine(oid) ? oid : null;
     }
 }
