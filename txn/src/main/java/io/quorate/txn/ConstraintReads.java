@@ -104,6 +104,11 @@ record ConstraintReads(
     }
 
     @Override
+    public @Nullable ByteSlice getUnvalidated(ByteSlice key) {
+        return reads.getUnvalidated(key);
+    }
+
+    @Override
     public @Nullable ByteSlice getCommitted(ByteSlice key, Timestamp snapshot) {
         return parts.snapshots().unvalidatedReader(snapshot).get(key);
     }

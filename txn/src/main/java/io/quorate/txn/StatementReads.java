@@ -48,6 +48,20 @@ final class StatementReads {
         return row == null ? view.get(key) : row.isEmpty() ? null : row.getFirst().value();
     }
 
+    /// See [ConstraintReads#getUnvalidated].
+    @Nullable ByteSlice getUnvalidated(ByteSlice key) {
+        lifetime.checkRunning();
+        Write own = parts.buffer().get(key);
+        if (own != null) {
+            return own.value();
+        }
+        List<KeyValue> row = prefetchedIn(rangeOf(key));
+        if (row == null) {
+            return view.unvalidatedReader().get(key);
+        }
+        return row.isEmpty() ? null : row.getFirst().value();
+    }
+
     @Nullable List<@Nullable ByteSlice> get(List<ByteSlice> keys, long bytesMax) {
         ValueBudget budget = ValueBudget.stopping(bytesMax);
         lifetime.checkRunning();

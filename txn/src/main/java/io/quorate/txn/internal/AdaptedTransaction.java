@@ -210,6 +210,11 @@ public class AdaptedTransaction
     }
 
     @Override
+    public @Nullable ByteSlice getUnvalidated(ByteSlice key) {
+        return get(key);
+    }
+
+    @Override
     public @Nullable ByteSlice getCommitted(ByteSlice key, Timestamp snapshot) {
         throw new QuorateException(
                 ErrorCode.FEATURE_NOT_SUPPORTED,

@@ -31,6 +31,10 @@ public interface ConstraintAccess {
     /// The transaction's own version of a key, or else the newest committed one. SERIALIZABLE does not validate this read.
     @Nullable ByteSlice getNewest(ByteSlice key);
 
+    /// The transaction's own version of a key, or else the one in the statement's snapshot, which
+    /// may have been prefetched. SERIALIZABLE does not validate this read.
+    @Nullable ByteSlice getUnvalidated(ByteSlice key);
+
     /// The committed version of a key at one of the transaction's snapshots, even if the transaction has written the key.
     /// SERIALIZABLE does not validate this read.
     @Nullable ByteSlice getCommitted(ByteSlice key, Timestamp snapshot);

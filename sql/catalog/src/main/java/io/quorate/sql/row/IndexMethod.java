@@ -71,9 +71,7 @@ enum IndexMethod {
                             VectorEntries.orderingOf(index).distance(), vector)) {
                 return List.of();
             }
-            ByteSlice key =
-                    new VectorKeys(rows.table(), index)
-                            .key(VectorKeys.Section.ENTRIES, rows.referenceOf(rowKey));
+            ByteSlice key = rows.entryKey(index, row, rowKey);
             return List.of(
                     new IndexEntry(
                             key, VectorEntries.encode(rows.typeOf(index, 0), vector), false, 0));
@@ -84,11 +82,31 @@ enum IndexMethod {
                 TableRows rows, IndexDescriptor index, ByteSlice key, ByteSlice value) {
             return VectorKeys.referenceOf(key);
         }
+    },
+
+    /// The row's [record][IndexRecords] for another index.
+    RECORDS {
+        @Override
+        List<IndexEntry> entries(
+                TableRows rows, IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
+            return List.of(
+                    new IndexEntry(
+                            rows.entryKey(index, row, rowKey),
+                            rows.recordValue(index, row),
+                            false,
+                            0));
+        }
+
+        @Override
+        ByteSlice referenceOf(
+                TableRows rows, IndexDescriptor index, ByteSlice key, ByteSlice value) {
+            return Buckets.columnsOf(index, key);
+        }
     };
 
     static IndexMethod of(IndexDescriptor index) {
         return switch (index.method()) {
-            case BTREE -> ORDERED;
+            case BTREE -> IndexRecords.areRecords(index) ? RECORDS : ORDERED;
             case INVERTED -> INVERTED;
             case VECTOR -> VECTOR;
         };

@@ -35,7 +35,7 @@ public final class KeyText {
     public KeyText(Collection<TableDescriptor> tables, SessionFormat format) {
         this.format = format;
         for (TableDescriptor table : tables) {
-            table.indexes()
+            IndexRecords.storedIndexes(table)
                     .forEach(index ->
                             byPrefix.put(
                                     Keys.ofIndex(table, index).start(), new Owner(table, index)));

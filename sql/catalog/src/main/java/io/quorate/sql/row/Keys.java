@@ -45,7 +45,7 @@ public final class Keys {
     /// What the keys of a table begin with, for each index: [#INDEX_PREFIX_BYTES] long.
     public static List<ByteSlice> prefixesOf(TableDescriptor table) {
         List<ByteSlice> prefixes = new ArrayList<>();
-        for (IndexDescriptor index : table.indexes()) {
+        for (IndexDescriptor index : IndexRecords.storedIndexes(table)) {
             prefixes.add(indexPrefix(table, index).toSlice());
         }
         return prefixes;

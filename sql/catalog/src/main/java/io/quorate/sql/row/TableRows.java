@@ -86,7 +86,8 @@ public final class TableRows {
         Arrays.fill(positionById, -1);
         for (int i = 0; i < storedInValue.length; i++) {
             types[i] = table.columns().get(i).type();
-            storedInValue[i] = !table.columns().get(i).isHidden();
+            storedInValue[i] =
+                    !table.columns().get(i).isHidden() || IndexRecords.areRecords(table.primary());
             if (!table.columns().get(i).isSystem()) {
                 positionById[table.columns().get(i).id()] = i;
             }
@@ -272,17 +273,22 @@ public final class TableRows {
         if (keyColumnsRead > 0) {
             decodeKeyInto(readerAt(key, keyColumnsOffset), row, seen);
         }
-        ByteReader in = new ByteReader(value);
-        int version = in.getByte();
-        if (version != ROW_VERSION) {
-            throw new CorruptBytes("table " + table.name() + " has a row of version " + version);
-        }
-        decodeColumnsInto(in, valueColumnsRead, row, seen);
+        decodeColumnsInto(columnsOf(value), valueColumnsRead, row, seen);
         if (seen != null) {
             fillMissing(row, seen);
         }
         setSystemColumns(key, value, row);
         return counted(row, value);
+    }
+
+    /// Checks the version of a row's value, and returns a reader at its first column.
+    private ByteReader columnsOf(ByteSlice value) {
+        ByteReader in = new ByteReader(value);
+        int version = in.getByte();
+        if (version != ROW_VERSION) {
+            throw new CorruptBytes("table " + table.name() + " has a row of version " + version);
+        }
+        return in;
     }
 
     /// Columns that were added after the row was written.
@@ -310,12 +316,12 @@ public final class TableRows {
                 : List.of();
     }
 
-    /// Whether two versions of a row share the very objects that an index looks at, so that its entries need not be
-    /// compared.
+    /// Whether two versions of a row share the very objects that a plain index looks at, so that
+    /// its entries need not be compared.
     public boolean sharesValues(
             IndexDescriptor index, @Nullable Object[] one, @Nullable Object[] other) {
-        return isIn(index, one) == isIn(index, other)
-                && sharesValues(index.columnIds(), one, other)
+        index.requireCurrent();
+        return sharesValues(index.columnIds(), one, other)
                 && sharesValues(index.includedIds(), one, other);
     }
 
@@ -366,12 +372,44 @@ public final class TableRows {
         out.putByte(WIDE_ENTRY);
         out.putVarInt(reference.length());
         out.putRaw(reference);
+        writeIncluded(index, row, out);
+        return out.toSlice();
+    }
+
+    private void writeIncluded(IndexDescriptor index, @Nullable Object[] row, ByteWriter out) {
         ByteWriter scratch = new ByteWriter(32);
         for (int columnId : index.includedIds()) {
             int position = positionById[columnId];
             writeColumn(table.columns().get(position), row[position], out, scratch);
         }
+    }
+
+    /// Encodes the [record][IndexRecords] of a row, in the format of a row.
+    ByteSlice recordValue(IndexDescriptor records, @Nullable Object[] row) {
+        ByteWriter out = new ByteWriter(32);
+        out.putByte(ROW_VERSION);
+        writeIncluded(records, row, out);
         return out.toSlice();
+    }
+
+    /// Decodes a [record][IndexRecords] into a row whose other columns are NULL.
+    public @Nullable Object[] decodeRecord(ByteSlice value) {
+        @Nullable Object[] row = new Object[types.length];
+        decodeColumnsInto(columnsOf(value), Integer.MAX_VALUE, row, null);
+        return counted(row, value);
+    }
+
+    /// The key of a row's only entry, whether or not the index holds the row. The index is not
+    /// inverted.
+    public ByteSlice entryKey(IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
+        return switch (IndexMethod.of(index)) {
+            case ORDERED -> entry(index, row, rowKey).key();
+            case VECTOR ->
+                    new VectorKeys(table, index)
+                            .key(VectorKeys.Section.ENTRIES, referenceOf(rowKey));
+            case RECORDS -> Buckets.keyOf(table, index, referenceOf(rowKey));
+            case INVERTED -> throw Check.unreachable("a row has an entry for each term");
+        };
     }
 
     /// The key of the row that an index entry stands for.

@@ -15,7 +15,6 @@ import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.TablePlacement;
-import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.hierarchy.Parentage;
 import io.quorate.sql.ddl.hierarchy.TreeAlterations;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
@@ -300,10 +299,6 @@ public final class DdlExecutor {
         return new Drops(statement, session).beginIndexDrop();
     }
 
-    public IndexRebuilds rebuilds() {
-        return new IndexRebuilds(meta);
-    }
-
     /// The statements about roles and their rights; returns the command tag.
     public String run(RoleStatement statement, DdlSession session) {
         return Roles.run(
@@ -456,7 +451,7 @@ public final class DdlExecutor {
     private boolean reshard(
             QualifiedName name, List<Option> options, int buckets, DdlSession session) {
         StorageHints.accept(HashSharding.others(options), null, session);
-        return new TreeIndexes(indexes, session).reshard(name, buckets, rebuilds());
+        return new TreeIndexes(indexes, session).reshard(name, buckets);
     }
 
     /// @param before the schema before the statement

@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.region.TableGroups;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.KeyText;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.type.SessionFormat;
@@ -32,7 +33,7 @@ public final class RecordedKeys {
     public @Nullable Named name(ByteSlice key, Catalog catalog) {
         TableDescriptor table = tables.tableAtOrBefore(key, catalog);
         if (table != null) {
-            for (IndexDescriptor index : table.indexes()) {
+            for (IndexDescriptor index : IndexRecords.storedIndexes(table)) {
                 if (Keys.ofIndex(table, index).contains(key)) {
                     return new Named(table, index, textOf(key, table));
                 }

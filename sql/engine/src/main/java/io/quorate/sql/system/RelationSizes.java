@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.store.DatabaseRanges;
 import io.quorate.sql.largeobject.LargeObject;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.system.view.Oids;
 import java.util.ArrayList;
@@ -72,7 +73,11 @@ public record RelationSizes(RegionClient regions, Schema schema, Principal reade
             IndexDescriptor index = owner.index(oid);
             if (index != null) {
                 return sum(
-                        own && !index.primary() ? List.of(Keys.ofIndex(owner, index)) : List.of());
+                        IndexRecords.withRecords(
+                                        owner, own && !index.primary() ? List.of(index) : List.of())
+                                .stream()
+                                .map(each -> Keys.ofIndex(owner, each))
+                                .toList());
             }
         }
         boolean exists =
@@ -84,7 +89,7 @@ public record RelationSizes(RegionClient regions, Schema schema, Principal reade
 
     public @Nullable Long ofTable(TableDescriptor table, boolean own, boolean indexes) {
         return sum(
-                table.indexes().stream()
+                IndexRecords.storedIndexes(table).stream()
                         .filter(index -> index.primary() ? own : indexes)
                         .map(index -> Keys.ofIndex(table, index))
                         .toList());

@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.region.CatalogPlacement;
 import io.quorate.sql.ddl.region.RegionSlices;
 import io.quorate.sql.ddl.region.RegionSlices.Label;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.KeyText;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.type.SessionFormat;
@@ -84,7 +85,8 @@ public final class TableRegionsView {
             for (TableDescriptor table : schema.tables()) {
                 TableName name =
                         new TableName(schema.database().name(), table.schema(), table.name());
-                table.indexes().forEach(index -> add(name, Keys.ofIndex(table, index), regions));
+                IndexRecords.storedIndexes(table)
+                        .forEach(index -> add(name, Keys.ofIndex(table, index), regions));
             }
         }
         // Keys are values of rows.

@@ -11,6 +11,7 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.nearest.PartitionCheck;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.VectorKeys;
@@ -157,7 +158,7 @@ final class IndexCheck {
 
     /// A term does not tell the value that it came from.
     private String describe(KeyValue entry) {
-        return index.offers(Capability.RETURN_COLUMNS)
+        return index.offers(Capability.RETURN_COLUMNS) && !IndexRecords.areRecords(index)
                 ? table.describe(positions, decode(entry.key(), entry.value()))
                 : CheckedRows.hex(entry.key());
     }

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exclusion.Conflict;
 import io.quorate.sql.exclusion.ExclusionIndex;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SessionFormat;
@@ -51,7 +52,7 @@ public final class TableCheck {
     public void run(TableDescriptor table, UnaryOperator<@Nullable Object[]> revalidation) {
         CheckedRows rows = new CheckedRows(new TableRows(table), revalidation, format, schema);
         List<IndexCheck> indexes =
-                table.secondary().stream()
+                IndexRecords.withRecords(table, table.secondary()).stream()
                         .filter(index -> !index.isBeingBuilt())
                         .map(index -> new IndexCheck(rows, index, statement))
                         .toList();

@@ -67,7 +67,8 @@ public record IndexAccess(
     ///
     /// @param rows decodes the columns that the scan reads, and those of the condition
     /// @param condition over the outer row, if there is one, followed by the table's
-    public record Recheck(TableRows rows, Scalar condition) {}
+    /// @param mayBeStale whether an entry may be older than its row, so that an exact search proves nothing
+    public record Recheck(TableRows rows, Scalar condition, boolean mayBeStale) {}
 
     /// @param columns the constraints on each leading column; every column but the last has a discrete one
     /// @param byRowKey whether the only column is `ctid`, whose values are whole keys of the primary index

@@ -41,7 +41,8 @@ final class PartCodecs {
                             .with(6, IndexAttribute.BtreeClasses.class)
                             .with(7, IndexAttribute.LongTerms.class)
                             .with(8, IndexAttribute.Vector.class)
-                            .with(9, IndexAttribute.PrimaryKey.class));
+                            .with(9, IndexAttribute.PrimaryKey.class)
+                            .with(10, IndexAttribute.Recorded.class));
 
     record QueryLayout(String sql, List<String> searchPath, List<StoredQuery.Source> sources) {}
 

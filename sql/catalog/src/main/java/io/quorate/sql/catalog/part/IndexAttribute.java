@@ -89,6 +89,10 @@ public sealed interface IndexAttribute {
     /// so it cannot address rows, and its table has hidden row ids.
     record PrimaryKey() implements IndexAttribute {}
 
+    /// The index has an expression or a predicate, and all its writers find a row's entries without
+    /// evaluating those. `IndexRecords` describes how.
+    record Recorded() implements IndexAttribute {}
+
     /// The index is hash-sharded: its keys begin with a bucket that is computed from their columns.
     record HashSharded(int buckets) implements IndexAttribute {}
 

@@ -162,7 +162,7 @@ public record IndexDescriptor(
         return without(IndexAttribute.IcuVersion.class);
     }
 
-    private IndexDescriptor without(Class<? extends IndexAttribute> kind) {
+    public IndexDescriptor without(Class<? extends IndexAttribute> kind) {
         return RecordCopy.of(this)
                 .set(IndexDescriptor::attributes)
                 .to(attributes.stream().filter(each -> !kind.isInstance(each)).toList())

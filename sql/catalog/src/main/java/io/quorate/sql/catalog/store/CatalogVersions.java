@@ -116,6 +116,10 @@ public final class CatalogVersions {
                         .anyMatch(index -> index.attribute(IndexAttribute.LongTerms.class) != null),
                 ClusterFeature.LONG_TERMS);
         required.addIf(
+                table.secondary().stream()
+                        .anyMatch(index -> index.attribute(IndexAttribute.Recorded.class) != null),
+                ClusterFeature.INDEX_RECORDS);
+        required.addIf(
                 table.secondary().stream().anyMatch(index -> index.method() == AccessMethod.VECTOR),
                 ClusterFeature.VECTOR_INDEXES);
         for (ColumnDescriptor column : table.columns()) {

@@ -4,6 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Schema;
@@ -28,6 +29,7 @@ import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.feed.log.TableCapture;
 import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.sql.internal.job.LoadJob;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Deparser;
@@ -113,6 +115,16 @@ public final class Backfill {
     public static long estimateRows(TableDescriptor table) {
         TableStatistics statistics = table.statistics();
         return statistics == null ? 0 : (long) statistics.rows();
+    }
+
+    /// Returns an index that is about to be built, with [records][IndexRecords] if it needs them
+    /// and all nodes can maintain them.
+    public static IndexDescriptor recorded(
+            IndexDescriptor index, TableDescriptor table, SchemaTransaction changes) {
+        return IndexRecords.withRecorded(
+                index,
+                IndexRecords.isComputed(table, index)
+                        && changes.allows(ClusterFeature.INDEX_RECORDS));
     }
 
     /// Enters every row of `table` into `index`.

@@ -9,7 +9,6 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -17,14 +16,10 @@ import java.util.function.Predicate;
 /// REINDEX. An index is built again from the rows under a new storage number, with writes to the table
 /// blocked; readers use the old entries until the change commits.
 public final class IndexRebuilds {
-    private final ClusterMeta meta;
-
-    public IndexRebuilds(ClusterMeta meta) {
-        this.meta = meta;
-    }
+    private IndexRebuilds() {}
 
     /// Rebuilds all secondary indexes. The rows stay in their regions, unless another version of ICU made their keys.
-    public void rebuildTables(List<TableDescriptor> tables, DdlSession session) {
+    public static void rebuildTables(List<TableDescriptor> tables, DdlSession session) {
         for (TableDescriptor table : tables) {
             if (table.primary().isOutdated()) {
                 rebuildIndex(table, table.primary().name(), session);
@@ -45,7 +40,7 @@ public final class IndexRebuilds {
     }
 
     /// The primary index holds the rows, so rebuilding it rewrites the table with all its indexes.
-    public void rebuildIndex(TableDescriptor found, String name, DdlSession session) {
+    public static void rebuildIndex(TableDescriptor found, String name, DdlSession session) {
         session.changes().lock(DdlLock.ALTER, found);
         TableDescriptor table = current(found, session);
         if (table.primary().name().equals(name)) {
@@ -59,7 +54,7 @@ public final class IndexRebuilds {
 
     /// Rebuilds an index with expressions or a predicate, whose table the caller has locked. No foreign key refers to such an
     /// index, so only the pending checks of its own constraint are in the way (55006).
-    public void recompute(long tableOid, IndexDescriptor index, DdlSession session) {
+    public static void recompute(long tableOid, IndexDescriptor index, DdlSession session) {
         TableDescriptor table =
                 Check.present(session.changes().known().table(tableOid), "it is locked");
         if (index.deferral().isDeferrable()) {
@@ -72,7 +67,8 @@ public final class IndexRebuilds {
     ///
     /// @param indexOid 0 for the index of the hidden row ids
     /// @param buckets 0 for none
-    public void reshard(TableDescriptor found, long indexOid, int buckets, DdlSession session) {
+    public static void reshard(
+            TableDescriptor found, long indexOid, int buckets, DdlSession session) {
         session.changes().lock(DdlLock.ALTER, found);
         TableDescriptor table = current(found, session);
         IndexDescriptor index =
@@ -100,12 +96,14 @@ public final class IndexRebuilds {
         }
     }
 
-    private void rebuildSecondary(
+    private static void rebuildSecondary(
             TableDescriptor table, Predicate<IndexDescriptor> chosen, DdlSession session) {
         List<IndexDescriptor> indexes = new ArrayList<>();
         for (IndexDescriptor index : table.secondary()) {
             if (chosen.test(index)) {
-                IndexDescriptor rebuilt = index.withStorage(meta.allocateIds(1), 1);
+                IndexDescriptor rebuilt =
+                        Backfill.recorded(
+                                index.withStorage(session.newId(), 1), table, session.changes());
                 // The copy that REINDEX CONCURRENTLY builds must have the classes of its original.
                 if (table.secondary().stream()
                         .allMatch(each -> each.state() == IndexDescriptor.State.VALID)) {

@@ -253,6 +253,7 @@ final class InheritedParts {
                 index.withHashBuckets(0).attributes().stream()
                         .filter(each -> !(each instanceof IndexAttribute.UnicodeClasses))
                         .filter(each -> !(each instanceof IndexAttribute.LongTerms))
+                        .filter(each -> !(each instanceof IndexAttribute.Recorded))
                         .filter(each -> !(each instanceof IndexAttribute.PrimaryKey))
                         .map(IndexAttribute::withoutOptions)
                         .toList());

@@ -7,7 +7,6 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
@@ -132,7 +131,7 @@ public final class TreeIndexes {
     }
 
     /// Rebuilds an index and its copies with so many buckets. False if there is no such relation.
-    public boolean reshard(QualifiedName name, int buckets, IndexRebuilds rebuilds) {
+    public boolean reshard(QualifiedName name, int buckets) {
         if (changes.known()
                                 .findTableOfIndex(
                                         ObjectNames.schemaOf(name),
@@ -148,7 +147,7 @@ public final class TreeIndexes {
         for (Target each : withCopies(found.table(), found.index(), changes.known())) {
             TableDescriptor table =
                     Check.present(changes.known().table(each.table()), "an index has a table");
-            HashSharding.setOnIndex(table, each.index(), buckets, rebuilds, session);
+            HashSharding.setOnIndex(table, each.index(), buckets, session);
         }
         return true;
     }

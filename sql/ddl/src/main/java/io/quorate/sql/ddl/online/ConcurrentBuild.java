@@ -16,8 +16,10 @@ import io.quorate.sql.ddl.vector.VectorMaintenance;
 import io.quorate.sql.exec.backfill.BuildOwner;
 import io.quorate.sql.exec.backfill.BuildPlan;
 import io.quorate.sql.exec.backfill.RowMapping;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -28,6 +30,10 @@ import org.jspecify.annotations.Nullable;
 /// Regions refuse the entries whose keys a writer has touched since the round's snapshot, and [EntryRepair] takes over
 /// those rows. A writer that outdates an entry locks and deletes its key, whether or not it exists, so no stale entry is
 /// loaded.
+///
+/// A writer learns the keys of an expression's entries only from the row's [record][IndexRecords].
+/// Such an index is therefore built in two passes: the records from the rows, and then the entries
+/// from the records. Each pass is one instance of this class.
 final class ConcurrentBuild implements BuildOwner.Concurrent {
     private final SchemaManager schemas;
     private final JobSession session;
@@ -47,10 +53,47 @@ final class ConcurrentBuild implements BuildOwner.Concurrent {
     private JobRecord begun = JobRecord.begun(0);
     private long rowsScanned;
 
-    /// Needs a transaction of the session.
+    /// Prepares the passes that the stored checkpoint leaves to do. Needs a transaction of the
+    /// session.
     ///
     /// @param progress takes the number of rows that are done, and throws if the build must stop
-    ConcurrentBuild(
+    static List<ConcurrentBuild> passes(
+            SchemaManager schemas,
+            TableDescriptor table,
+            IndexDescriptor index,
+            JobSession session,
+            long rowsTotal,
+            LongConsumer progress,
+            Runnable awaitWriters) {
+        IndexDescriptor records = IndexRecords.of(table, index);
+        if (records == null) {
+            return List.of(
+                    new ConcurrentBuild(schemas, table, index, session, progress, awaitWriters));
+        }
+        TableDescriptor recorded = IndexRecords.asTable(table, index);
+        ConcurrentBuild second =
+                new ConcurrentBuild(
+                        schemas,
+                        recorded,
+                        recorded.secondary().getFirst(),
+                        session,
+                        done -> progress.accept((rowsTotal + done) / 2),
+                        awaitWriters);
+        if (second.resumesAt(JobRecord.read(session.changes().transaction(), index.oid()))) {
+            return List.of(second);
+        }
+        return List.of(
+                new ConcurrentBuild(
+                        schemas,
+                        table,
+                        records,
+                        session,
+                        done -> progress.accept(done / 2),
+                        awaitWriters),
+                second);
+    }
+
+    private ConcurrentBuild(
             SchemaManager schemas,
             TableDescriptor table,
             IndexDescriptor index,
@@ -63,11 +106,18 @@ final class ConcurrentBuild implements BuildOwner.Concurrent {
         this.awaitWriters = awaitWriters;
         indexOid = index.oid();
         backfill = new Backfill(session);
-        mapping = backfill.mappingOf(table, index);
-        plan = BuildPlan.ofIndexes(mapping.target().table(), session.generatedColumns(table));
+        boolean readsRecords = IndexRecords.areRecords(table.primary());
+        mapping =
+                readsRecords
+                        ? RowMapping.ofIndexes(table, new BitSet(), _ -> {})
+                        : backfill.mappingOf(table, index);
+        plan =
+                BuildPlan.ofIndexes(
+                        mapping.target().table(),
+                        readsRecords ? List.of() : session.generatedColumns(table));
         rows = new IndexedRows(mapping, index, backfill);
         repair = new EntryRepair(schemas, rows);
-        callsRoutine = Uses.callRoutine(table, session.changes().known());
+        callsRoutine = !readsRecords && Uses.callRoutine(table, session.changes().known());
     }
 
     /// Adds the missing entries, from the stored checkpoint on. Throws UNIQUE_VIOLATION for a duplicate.
@@ -99,11 +149,17 @@ final class ConcurrentBuild implements BuildOwner.Concurrent {
         snapshot = reader;
         begun = JobRecord.read(reader, indexOid);
         KeyRange range = mapping.sourceRange();
-        // A checkpoint outside the table is from before a rewrite.
-        boolean resumes = range.contains(begun.nextKey()) || begun.nextKey().equals(range.end());
+        boolean resumes = resumesAt(begun);
         rowsScanned = resumes ? begun.rowsDone() : 0;
         report();
         return new Round(reader, resumes ? begun.nextKey() : range.start());
+    }
+
+    /// Whether a checkpoint belongs to this pass, and not to the other or to the table before a
+    /// rewrite.
+    private boolean resumesAt(JobRecord checkpoint) {
+        KeyRange range = mapping.sourceRange();
+        return range.contains(checkpoint.nextKey()) || checkpoint.nextKey().equals(range.end());
     }
 
     /// Leaves the record alone if another node that runs the same job has changed it.

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.SchemaManager;
@@ -70,7 +71,8 @@ public final class ConcurrentIndexes {
         String name =
                 new ObjectNames(changes.known()).choose(table.schema(), old.name(), "", "ccnew");
         IndexDescriptor copy =
-                old.copyAs(changes.newId(), name)
+                Backfill.recorded(old, table, changes)
+                        .copyAs(changes.newId(), name)
                         .withStorage(changes.newId(), 1)
                         .withState(IndexDescriptor.State.DELETE_ONLY);
         List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());

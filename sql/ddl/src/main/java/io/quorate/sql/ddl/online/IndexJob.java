@@ -20,9 +20,10 @@ import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.parse.ast.build.Statements;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -168,23 +169,23 @@ final class IndexJob {
     private boolean backfill(TableDescriptor table) {
         report(IndexProgress.SCANNING, 0);
         IndexDescriptor index = Check.present(table.index(indexOid), "the job has an index");
-        Optional<ConcurrentBuild> build =
+        List<ConcurrentBuild> passes =
                 session.commitStep(() -> {
                     if (!isCurrent(table, session.changes().catalog())) {
-                        return Optional.empty();
+                        return List.of();
                     }
                     rowsTotal = rowsTotal == 0 ? countRows(table) : rowsTotal;
-                    return Optional.of(
-                            new ConcurrentBuild(
-                                    schemas,
-                                    table,
-                                    index,
-                                    session,
-                                    rowsDone -> reportBackfill(table, rowsDone),
-                                    this::awaitWriters));
+                    return ConcurrentBuild.passes(
+                            schemas,
+                            table,
+                            index,
+                            session,
+                            rowsTotal,
+                            rowsDone -> reportBackfill(table, rowsDone),
+                            this::awaitWriters);
                 });
-        build.ifPresent(each -> each.run(rowsTotal));
-        return build.isPresent();
+        passes.forEach(each -> each.run(rowsTotal));
+        return !passes.isEmpty();
     }
 
     /// Throws SERIALIZATION_FAILURE if the job has lost its lock.
@@ -219,11 +220,16 @@ final class IndexJob {
         change(
                 table,
                 (now, built) ->
-                        now.withIndex(old.withStorage(built.storage(), built.keyId()))
-                                .withIndex(
-                                        built.withStorage(old.storage(), old.keyId())
-                                                .withState(State.DROPPING))
+                        now.withIndex(withKeysOf(built, old))
+                                .withIndex(withKeysOf(old, built).withState(State.DROPPING))
                                 .compatibleWith(now));
+    }
+
+    /// Gives an index the stored entries and records of `source`.
+    private static IndexDescriptor withKeysOf(IndexDescriptor source, IndexDescriptor index) {
+        return IndexRecords.withRecorded(
+                index.withStorage(source.storage(), source.keyId()),
+                IndexRecords.isRecorded(source));
     }
 
     /// Null for a new index.

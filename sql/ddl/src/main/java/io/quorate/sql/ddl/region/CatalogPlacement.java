@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ public final class CatalogPlacement {
     }
 
     private void addSharded(TableDescriptor table) {
-        for (IndexDescriptor index : table.indexes()) {
+        for (IndexDescriptor index : IndexRecords.storedIndexes(table)) {
             if (index.hashBuckets() > 0 && !table.isPartitioned()) {
                 KeyRange keys = Keys.ofIndex(table, index);
                 sharded.add(

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.region.ColocationGroup.Member;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -273,7 +274,7 @@ final class DatabasePlacement {
         TableDescriptor table = candidate.table;
         return table.isPartitioned()
                 ? List.of()
-                : table.indexes().stream()
+                : IndexRecords.storedIndexes(table).stream()
                         .filter(index -> isOrderedAsRows(index, candidate))
                         .map(index -> new Member(table, index))
                         .toList();

@@ -27,6 +27,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.row.Buckets;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.KeyParts;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.type.SqlType;
@@ -142,7 +143,9 @@ public final class RegionAdmin {
     /// Makes a region begin at each bucket of the table's hash-sharded indexes.
     public void splitAtBuckets(TableDescriptor table) {
         List<IndexDescriptor> sharded =
-                table.indexes().stream().filter(index -> index.hashBuckets() > 0).toList();
+                IndexRecords.storedIndexes(table).stream()
+                        .filter(index -> index.hashBuckets() > 0)
+                        .toList();
         if (sharded.isEmpty()) {
             throw new QuorateException(
                             ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -170,7 +173,7 @@ public final class RegionAdmin {
                 new SplitPoints(
                         session.changes().transaction(),
                         seed == null ? env.random().nextLong() : seed);
-        for (IndexDescriptor index : table.indexes()) {
+        for (IndexDescriptor index : IndexRecords.storedIndexes(table)) {
             points.choose(Keys.ofIndex(table, index), split.count()).forEach(this::splitAt);
         }
     }

@@ -154,7 +154,7 @@ public final class ObjectRestore {
             translateOids(own, schemaOids.isEmpty() ? Set.of() : selected, numbers);
         }
         foreignKeys.validate(own.tables().values(), numbers);
-        own.tables().values().forEach(new StaleIndexes(past, numbers, meta, session)::rebuildIn);
+        own.tables().values().forEach(new StaleIndexes(past, numbers, session)::rebuildIn);
     }
 
     /// The tables as they will return, still with their old ids, and the sequences that they own.

@@ -12,15 +12,14 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
 
 /// Rebuilds the restored indexes whose entries were computed by a function or a text search configuration that has another
-/// definition now. Searches would miss their rows, and updates their old entries.
-record StaleIndexes(Schema past, Renumbering numbers, ClusterMeta meta, DdlSession session) {
+/// definition now. Searches would miss their rows.
+record StaleIndexes(Schema past, Renumbering numbers, DdlSession session) {
     /// @param old a table whose successor is stored with its rows
     void rebuildIn(TableDescriptor old) {
         for (IndexDescriptor index : old.secondary()) {
@@ -36,7 +35,7 @@ record StaleIndexes(Schema past, Renumbering numbers, ClusterMeta meta, DdlSessi
                         "00000",
                         "index \"%s\" is rebuilt, since a function or text search configuration that it uses has changed"
                                 .formatted(name));
-                new IndexRebuilds(meta).rebuildIndex(table, name, session);
+                IndexRebuilds.rebuildIndex(table, name, session);
             }
         }
     }

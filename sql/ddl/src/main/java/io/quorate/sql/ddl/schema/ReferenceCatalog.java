@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.schema;
 import io.quorate.common.internal.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
@@ -69,7 +70,7 @@ public final class ReferenceCatalog implements ReferenceTables.Source {
         return new ReferenceTable(
                 table.oid(),
                 table.name(),
-                table.indexes().stream()
+                IndexRecords.storedIndexes(table).stream()
                         .map(index ->
                                 new ReferenceTable.Index(
                                         Keys.ofIndex(table, index),

@@ -69,21 +69,16 @@ public final class HashSharding {
     /// ALTER TABLE … SET or RESET of the parameter.
     ///
     /// @param buckets 0 for RESET
-    static void setOnTable(
-            TableDescriptor table, int buckets, IndexRebuilds rebuilds, DdlSession session) {
+    static void setOnTable(TableDescriptor table, int buckets, DdlSession session) {
         requireHiddenRowIds(table);
-        rebuilds.reshard(table, table.primary().oid(), buckets, session);
+        IndexRebuilds.reshard(table, table.primary().oid(), buckets, session);
     }
 
     /// ALTER INDEX … SET or RESET of the parameter, for one table's index.
     ///
     /// @param buckets 0 for RESET
     public static void setOnIndex(
-            TableDescriptor table,
-            IndexDescriptor index,
-            int buckets,
-            IndexRebuilds rebuilds,
-            DdlSession session) {
+            TableDescriptor table, IndexDescriptor index, int buckets, DdlSession session) {
         if (buckets > 0 && index.isExclusion()) {
             throw unsupported("an exclusion constraint");
         }
@@ -93,6 +88,6 @@ public final class HashSharding {
         if (buckets > 0 && index.method() == AccessMethod.VECTOR) {
             throw unsupported("a vector index");
         }
-        rebuilds.reshard(table, index.oid(), buckets, session);
+        IndexRebuilds.reshard(table, index.oid(), buckets, session);
     }
 }

@@ -157,6 +157,7 @@ public final class IndexChanges {
                 statement.tablespace(),
                 session);
         index = IndexCollations.applied(statement, index, widened, session);
+        index = Backfill.recorded(index, widened, changes);
         if (!isOnline || changes.temporary().has(table)) {
             add(changes, widened, index, session);
             return null;
@@ -206,6 +207,7 @@ public final class IndexChanges {
                         .withStorage(oid + 1, 1)
                         .withState(IndexDescriptor.State.VALID);
         TableDescriptor table = partition.withColumns(columns, nextId);
+        copy = Backfill.recorded(copy, table, changes);
         if (index.isPrimaryKey()) {
             refuseSecondPrimaryKey(partition, 0);
             putPrimaryKey(copy, partition, table, session);

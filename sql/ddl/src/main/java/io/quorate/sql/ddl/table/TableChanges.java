@@ -10,7 +10,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.TablePlacement;
-import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.policy.PolicyChanges;
@@ -71,8 +70,7 @@ public final class TableChanges {
                         table,
                         original,
                         session);
-                HashSharding.setOnTable(
-                        table, HashSharding.bucketsIn(options), new IndexRebuilds(meta), session);
+                HashSharding.setOnTable(table, HashSharding.bucketsIn(options), session);
             }
             case AlterAction.ResetStorage(List<Option> options, int position)
                     when HashSharding.isIn(options) -> {
@@ -83,7 +81,7 @@ public final class TableChanges {
                         table,
                         original,
                         session);
-                HashSharding.setOnTable(table, 0, new IndexRebuilds(meta), session);
+                HashSharding.setOnTable(table, 0, session);
             }
             case AlterAction.AddColumn add -> addColumn(add, table, session);
             case AlterAction.DropColumn drop -> dropColumn(drop, table, session);

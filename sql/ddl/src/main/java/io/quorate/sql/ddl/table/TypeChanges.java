@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.reference.Reference;
+import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.drop.ObjectDescriptions;
@@ -122,6 +123,11 @@ final class TypeChanges {
                 && keepsRows(before, after)
                 && IndexCollations.keepsOrder(before, after, session)) {
             changes.put(after);
+            for (IndexDescriptor index : after.secondary()) {
+                if (computesWithWidened(index, before, after)) {
+                    IndexRebuilds.recompute(after.oid(), index, session);
+                }
+            }
             return false;
         }
         TableRewrites.rewrite(source, after, using, session);
@@ -306,6 +312,28 @@ final class TypeChanges {
             }
         }
         return true;
+    }
+
+    /// Whether an index's expressions or predicate read an integer column that has become wider.
+    /// They then bind to other functions, such as `to_hex(bigint)`.
+    private static boolean computesWithWidened(
+            IndexDescriptor index, TableDescriptor before, TableDescriptor after) {
+        for (ColumnDescriptor hidden : after.columns()) {
+            String sql = hidden.defaultSql();
+            if (sql == null || !hidden.isHidden() || !index.isAbout(hidden.id())) {
+                continue;
+            }
+            for (ColumnDescriptor column : after.visibleColumns()) {
+                if (isWiderInteger(
+                                before.columns().get(before.positionOf(column.id())).type(),
+                                column.type())
+                        && (StoredExpressions.namesColumn(sql, column.name())
+                                || StoredExpressions.readsOwnRow(sql))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static boolean isWiderInteger(SqlType from, SqlType to) {

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.exec.RowConversion;
@@ -134,16 +135,14 @@ final class IntegrityStatements {
         String index = indexNamedIn(statement);
         if (index != null) {
             for (Target target : indexesOf(statement)) {
-                ddl.rebuilds()
-                        .rebuildIndex(
-                                Check.present(
-                                        session.schema().table(target.table()),
-                                        "an index has a table"),
-                                target.index().name(),
-                                change);
+                IndexRebuilds.rebuildIndex(
+                        Check.present(
+                                session.schema().table(target.table()), "an index has a table"),
+                        target.index().name(),
+                        change);
             }
         } else {
-            ddl.rebuilds().rebuildTables(tables, change);
+            IndexRebuilds.rebuildTables(tables, change);
         }
         return "REINDEX";
     }

@@ -11,6 +11,7 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.internal.job.JobStatus;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.tso.api.Timestamp;
@@ -57,7 +58,8 @@ final class LoadPhase {
     void run() {
         build.progress().add(BuildProgress.LOADING, 0);
         // The rows come first: the error for a duplicate entry reads its row.
-        List<IndexDescriptor> indexes = new ArrayList<>(target.table().secondary());
+        List<IndexDescriptor> indexes =
+                IndexRecords.withRecords(target.table(), target.table().secondary());
         if (build.mapping().isRewrite()) {
             indexes.addFirst(target.table().primary());
         }

@@ -47,10 +47,18 @@ public final class DeleteOperator extends ChangeOperator {
                     changed(source);
                 };
         if (triggers == null && TargetRows.canStream(node.input(), frame())) {
-            ChangeInput.inBatches(input, frame(), batch -> batch.forEach(delete));
+            ChangeInput.inBatches(
+                    input, frame(), batch -> writer.expecting(batch, width).forEach(delete));
         } else {
             TargetRows.forEach(
-                    node.input(), input, node.table(), RowLock.UPDATE, frame(), null, delete);
+                    node.input(),
+                    input,
+                    node.table(),
+                    writer,
+                    RowLock.UPDATE,
+                    frame(),
+                    null,
+                    delete);
         }
     }
 }

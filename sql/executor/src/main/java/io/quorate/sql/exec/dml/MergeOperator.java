@@ -7,6 +7,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RowLock;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
+import io.quorate.sql.exec.index.StoredRow;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -272,11 +273,18 @@ public final class MergeOperator extends ChangeOperator {
 
     /// What goes, goes before what comes, so that rows may take over keys.
     private void carryOut(Iterable<@Nullable Object[]> changes, TableWriter writer) {
+        Iterable<@Nullable Object[]> announced =
+                writer.expecting(
+                        changes,
+                        flat ->
+                                flat[0] instanceof ByteSlice key
+                                        ? new StoredRow(key, Arrays.copyOfRange(flat, 2, 2 + width))
+                                        : null);
         if (triggers != null) {
-            carryOut(changes, writer, triggers);
+            carryOut(announced, writer, triggers);
             return;
         }
-        for (@Nullable Object[] flat : changes) {
+        for (@Nullable Object[] flat : announced) {
             Change change = changeOf(flat);
             if (change.oldKey() == null || change.oldRow() == null) {
                 continue;

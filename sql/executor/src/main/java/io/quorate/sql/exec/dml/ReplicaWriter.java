@@ -2,9 +2,11 @@ package io.quorate.sql.exec.dml;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.exec.index.StoredRow;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Writes single rows for a subscription, with constraints and row triggers. As in PostgreSQL, no statement trigger fires, nor one
@@ -32,6 +34,14 @@ public final class ReplicaWriter {
 
     public @Nullable Object[] decode(KeyValue stored) {
         return writer.decode(stored.key(), stored.value());
+    }
+
+    /// Announces the rows that are updated or deleted next.
+    public void expect(List<KeyValue> stored) {
+        if (writer.readsIndexes()) {
+            writer.expect(
+                    stored.stream().map(row -> new StoredRow(row.key(), decode(row))).toList());
+        }
     }
 
     public void insert(@Nullable Object[] row) {

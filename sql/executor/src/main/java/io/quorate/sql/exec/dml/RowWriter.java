@@ -1,49 +1,38 @@
 package io.quorate.sql.exec.dml;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.check.Check;
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
-import io.quorate.region.api.RowLock;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
-import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.DuplicateKey;
 import io.quorate.sql.exec.dml.TableWriter.Arbiter;
+import io.quorate.sql.exec.index.EntryWriter;
+import io.quorate.sql.exec.index.SecondaryIndexWriter;
+import io.quorate.sql.exec.index.StoredRow;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.NestedChanges;
 import io.quorate.sql.feed.log.TableCapture;
 import io.quorate.sql.plan.PlanNode;
-import io.quorate.sql.row.IndexTerms;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
-import io.quorate.sql.row.VectorEntries;
-import io.quorate.sql.row.VectorKeys;
-import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.Types;
-import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Transaction.LockedRow;
-import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes rows with their index entries, and judges them first by the table's constraints.
 final class RowWriter implements TableWriter {
     private static final int SHOWN_VALUE_MAX = 64;
-
-    /// In one request.
-    private static final int LOCKED_ENTRIES_MAX = 1_024;
 
     private final TableRows rows;
     private final TableDescriptor table;
@@ -53,17 +42,24 @@ final class RowWriter implements TableWriter {
     private final ConstraintChecks pending;
     private final Frame frame;
     private final StatementAccess statement;
+    private final EntryWriter entries;
+    private final SecondaryIndexWriter[] indexes;
+    private final Consumer<ByteSlice> freedKeys;
 
     /// Null unless the table is published.
     private final @Nullable TableCapture capture;
 
     RowWriter(PlanNode.ChangedTable changed, Frame frame) {
-        this(changed, changed.viewChecks(), frame);
+        this(changed, changed.viewChecks(), frame, _ -> {});
     }
 
     /// @param statementChecks what views and policies ask of new rows
+    /// @param freedKeys as in [TableWriter#of(PlanNode.ChangedTable, Frame, Consumer)]
     RowWriter(
-            PlanNode.ChangedTable changed, List<PlanNode.NamedCheck> statementChecks, Frame frame) {
+            PlanNode.ChangedTable changed,
+            List<PlanNode.NamedCheck> statementChecks,
+            Frame frame,
+            Consumer<ByteSlice> freedKeys) {
         this.statementChecks = statementChecks;
         this.rows = changed.rows();
         this.table = rows.table();
@@ -73,6 +69,29 @@ final class RowWriter implements TableWriter {
         this.frame = frame;
         this.statement = frame.context().statement();
         this.capture = frame.context().captureOf(table);
+        this.freedKeys = freedKeys;
+        entries = new EntryWriter(changed, frame, freedKeys);
+        indexes = new SecondaryIndexWriter[table.secondary().size()];
+        for (int i = 0; i < indexes.length; i++) {
+            indexes[i] = SecondaryIndexWriter.of(changed, table.secondary().get(i), entries, frame);
+        }
+    }
+
+    @Override
+    public boolean readsIndexes() {
+        return hasComputedIndex(changed);
+    }
+
+    static boolean hasComputedIndex(PlanNode.ChangedTable table) {
+        return !table.generated().isEmpty()
+                && table.generated().stream().anyMatch(PlanNode.GeneratedColumn::hidden);
+    }
+
+    @Override
+    public void expect(List<StoredRow> next) {
+        for (SecondaryIndexWriter index : indexes) {
+            index.expect(next);
+        }
     }
 
     @Override
@@ -205,27 +224,12 @@ final class RowWriter implements TableWriter {
                 .withObject(new ErrorObject(table.schema(), table.name(), null, null, null));
     }
 
-    /// What indexes look at is not stored: it is computed anew for the rows that are there.
+    /// Computes the hidden columns of a row, and unless `hiddenOnly` its generated columns.
     void compute(@Nullable Object[] row, boolean hiddenOnly) {
         for (PlanNode.GeneratedColumn column : changed.generated()) {
             if (column.hidden() || !hiddenOnly) {
                 row[column.position()] = frame.evaluate(column.value(), row);
             }
-        }
-    }
-
-    /// The hidden columns of an update's old row. Those whose inputs the update left alone are the new row's.
-    private void computeOld(@Nullable Object[] oldRow, @Nullable Object[] newRow) {
-        for (PlanNode.GeneratedColumn column : changed.generated()) {
-            if (!column.hidden()) {
-                continue;
-            }
-            boolean isSame = true;
-            for (int input : column.inputs()) {
-                isSame &= oldRow[input] == newRow[input];
-            }
-            oldRow[column.position()] =
-                    isSame ? newRow[column.position()] : frame.evaluate(column.value(), oldRow);
         }
     }
 
@@ -240,9 +244,9 @@ final class RowWriter implements TableWriter {
         return arbiters(conflict.arbiters(), key, row);
     }
 
-    List<Arbiter> arbiters(List<IndexDescriptor> indexes, ByteSlice key, @Nullable Object[] row) {
-        List<Arbiter> arbiters = new ArrayList<>(indexes.size());
-        for (IndexDescriptor index : indexes) {
+    List<Arbiter> arbiters(List<IndexDescriptor> deciding, ByteSlice key, @Nullable Object[] row) {
+        List<Arbiter> arbiters = new ArrayList<>(deciding.size());
+        for (IndexDescriptor index : deciding) {
             IndexEntry entry =
                     index.primary() || !rows.isIn(index, row) ? null : rows.entry(index, row, key);
             arbiters.add(
@@ -280,19 +284,10 @@ final class RowWriter implements TableWriter {
         } else if (isKnownAbsent(table.primary(), key, absent)) {
             statement.put(key, value);
         } else {
-            statement.insert(key, value, duplicate(table.primary(), row));
+            statement.insert(key, value, entries.duplicate(table.primary(), row));
         }
-        for (IndexDescriptor index : table.secondary()) {
-            List<IndexEntry> entries =
-                    takesEntries(index) ? rows.entries(index, row, key) : List.of();
-            for (int i = 0; i < entries.size(); i++) {
-                IndexEntry entry = entries.get(i);
-                if (isKnownAbsent(index, entry.key(), absent) && !index.isExclusion()) {
-                    statement.put(entry.key(), entry.value());
-                } else {
-                    writeEntry(index, entry, key, row);
-                }
-            }
+        for (SecondaryIndexWriter index : indexes) {
+            index.insert(key, row, absent);
         }
         pending.inserted(changed, key, row);
         noteInserted(key, row);
@@ -338,28 +333,36 @@ final class RowWriter implements TableWriter {
         List<ByteSlice> keys = new ArrayList<>(List.of(key));
         for (IndexDescriptor index : table.secondary()) {
             if (index.unique() && index.isValid()) {
-                rows.entries(index, row, key).stream()
-                        .filter(IndexEntry::mustBeUnique)
-                        .forEach(entry -> keys.add(entry.key()));
+                keys.addAll(EntryWriter.uniqueKeys(rows.entries(index, row, key)));
             }
         }
         return keys;
     }
 
-    /// The unique keys that the first row has and the second has not, if the log needs them.
-    private List<ByteSlice> keysOnlyOf(
-            ByteSlice key, @Nullable Object[] row, ByteSlice otherKey, @Nullable Object[] other) {
-        if (capture == null
-                || !capture.ordersKeys()
-                || (key.equals(otherKey)
-                        && table.secondary().stream()
-                                .noneMatch(index ->
-                                        index.unique() && !rows.sharesValues(index, row, other)))) {
-            return List.of();
+    /// The unique keys that an update frees and takes.
+    private record KeyChange(List<ByteSlice> freed, List<ByteSlice> taken) {
+        static final KeyChange NONE = new KeyChange(List.of(), List.of());
+    }
+
+    /// Compares a row's unique keys between the halves of its update, if the change feed needs
+    /// them.
+    private KeyChange keyChange(
+            ByteSlice oldKey,
+            @Nullable Object[] oldRow,
+            ByteSlice newKey,
+            @Nullable Object[] newRow) {
+        if (capture == null || !capture.ordersKeys()) {
+            return KeyChange.NONE;
         }
-        List<ByteSlice> keys = uniqueKeys(key, row);
-        keys.removeAll(uniqueKeys(otherKey, other));
-        return keys;
+        List<ByteSlice> before = new ArrayList<>(List.of(oldKey));
+        List<ByteSlice> after = new ArrayList<>(List.of(newKey));
+        for (SecondaryIndexWriter index : indexes) {
+            index.addUniqueKeys(oldKey, oldRow, newKey, newRow, before, after);
+        }
+        List<ByteSlice> freed = new ArrayList<>(before);
+        freed.removeAll(after);
+        after.removeAll(before);
+        return new KeyChange(freed, after);
     }
 
     @Override
@@ -371,11 +374,11 @@ final class RowWriter implements TableWriter {
     /// Takes away a row and its index entries, without regard to what refers to it.
     void remove(ByteSlice key, @Nullable Object[] row) {
         requireCurrent(key, row, "deleted");
-        compute(row, true);
-        for (IndexDescriptor index : table.secondary()) {
-            removeEntries(index, oldEntries(index, row, key), key);
+        for (SecondaryIndexWriter index : indexes) {
+            index.delete(key, row);
         }
         statement.delete(key);
+        freedKeys.accept(key);
         frame.context().call().noteRowMove(key, null);
         frame.context().count(table, UsageCounter.Kind.DELETES);
         if (capture != null) {
@@ -390,26 +393,15 @@ final class RowWriter implements TableWriter {
             ByteSlice newKey,
             @Nullable Object[] newRow) {
         requireCurrent(oldKey, oldRow, "updated");
-        computeOld(oldRow, newRow);
-        if (capture != null) {
-            capture.updating(oldKey, oldRow, keysOnlyOf(oldKey, oldRow, newKey, newRow));
+        for (SecondaryIndexWriter index : indexes) {
+            index.removeOld(oldKey, oldRow, newKey, newRow);
         }
-        for (IndexDescriptor index : table.secondary()) {
-            if (oldKey.equals(newKey) && rows.sharesValues(index, oldRow, newRow)) {
-                continue;
-            }
-            List<IndexEntry> newEntries = rows.entries(index, newRow, newKey);
-            List<IndexEntry> outdated = new ArrayList<>();
-            for (IndexEntry oldEntry : oldEntries(index, oldRow, oldKey)) {
-                IndexEntry newEntry = oldEntry.withSameKeyIn(newEntries);
-                if (newEntry == null || isReplaced(index, oldEntry, newEntry)) {
-                    outdated.add(oldEntry);
-                }
-            }
-            removeEntries(index, outdated, oldKey);
+        if (capture != null) {
+            capture.updating(oldKey, oldRow, keyChange(oldKey, oldRow, newKey, newRow).freed());
         }
         if (!oldKey.equals(newKey)) {
             statement.delete(oldKey);
+            freedKeys.accept(oldKey);
             frame.context().call().noteRowMove(oldKey, null);
         } else if (changesKeyColumn(oldRow, newRow)) {
             statement.changesKeyOf(oldKey);
@@ -419,11 +411,8 @@ final class RowWriter implements TableWriter {
     /// Whether a column changes that a foreign key could refer to, besides those of the row's key.
     private boolean changesKeyColumn(@Nullable Object[] oldRow, @Nullable Object[] newRow) {
         for (IndexDescriptor index : table.secondary()) {
-            if ((index.unique() || index.isDistinct()) && !index.isPartial()) {
-                int[] positions = table.positionsOf(index);
-                if (ConstraintChecks.differ(table, oldRow, newRow, positions)
-                        && Arrays.stream(positions)
-                                .allMatch(position -> position < table.visibleColumns().size())) {
+            if ((index.unique() || index.isDistinct()) && !IndexRecords.isComputed(table, index)) {
+                if (ConstraintChecks.differ(table, oldRow, newRow, table.positionsOf(index))) {
                     return true;
                 }
             }
@@ -440,34 +429,17 @@ final class RowWriter implements TableWriter {
         if (oldKey.equals(newKey)) {
             requireCurrent(oldKey, oldRow, "updated");
         }
-        // The old row was buffered between the halves without its hidden generated columns.
-        computeOld(oldRow, newRow);
+        KeyChange keys = keyChange(oldKey, oldRow, newKey, newRow);
         ByteSlice newValue = newVersion(newKey, newRow);
         if (oldKey.equals(newKey)) {
             statement.put(newKey, newValue);
         } else {
-            statement.insert(newKey, newValue, duplicate(table.primary(), newRow));
+            statement.insert(newKey, newValue, entries.duplicate(table.primary(), newRow));
             frame.context().call().noteRowMove(oldKey, newKey);
         }
         boolean isHot = oldKey.equals(newKey);
-        for (IndexDescriptor index : table.secondary()) {
-            if (!takesEntries(index)
-                    || (oldKey.equals(newKey) && rows.sharesValues(index, oldRow, newRow))) {
-                continue;
-            }
-
-            List<IndexEntry> oldEntries = oldEntries(index, oldRow, oldKey);
-            List<IndexEntry> newEntries = rows.entries(index, newRow, newKey);
-            isHot = isHot && oldEntries.equals(newEntries);
-            for (IndexEntry newEntry : newEntries) {
-                IndexEntry oldEntry = newEntry.withSameKeyIn(oldEntries);
-                if (oldEntry == null || isReplaced(index, oldEntry, newEntry)) {
-                    writeEntry(index, newEntry, newKey, newRow);
-                } else if (!oldEntry.value().equals(newEntry.value())) {
-                    statement.writeWithRow(newEntry.key(), newEntry.value(), newKey);
-                    enqueue(index, newEntry.value(), newKey);
-                }
-            }
+        for (SecondaryIndexWriter index : indexes) {
+            isHot &= !index.writeNew(oldKey, oldRow, newKey, newRow);
         }
         frame.context().count(table, UsageCounter.Kind.UPDATES);
         if (isHot) {
@@ -476,9 +448,9 @@ final class RowWriter implements TableWriter {
         pending.updated(changed, oldKey, newKey, oldRow, newRow);
         if (capture != null) {
             if (capture.hasFreedKeys()) {
-                capture.taking(keysOnlyOf(newKey, newRow, oldKey, oldRow));
+                capture.taking(keys.taken());
             }
-            capture.updated(oldKey, oldRow, keysOnlyOf(oldKey, oldRow, newKey, newRow), newRow);
+            capture.updated(oldKey, oldRow, keys.freed(), newRow);
         }
     }
 
@@ -491,110 +463,6 @@ final class RowWriter implements TableWriter {
                 throw NestedChanges.alreadyModified(verb);
             }
         }
-    }
-
-    private static boolean takesEntries(IndexDescriptor index) {
-        return index.state() != IndexDescriptor.State.DELETE_ONLY;
-    }
-
-    /// The entries that a stored row may have. A row that is beyond the limits of an unfinished index has none: it
-    /// fails the build, and must stay open to the change that corrects it.
-    private List<IndexEntry> oldEntries(
-            IndexDescriptor index, @Nullable Object[] row, ByteSlice key) {
-        try {
-            return rows.entries(index, row, key);
-        } catch (QuorateException error) {
-            if (index.isBeingBuilt() && IndexTerms.isBeyondLimits(error, index)) {
-                return List.of();
-            }
-            throw error;
-        }
-    }
-
-    /// Whether an update removes the old entry and adds the new one of the same key, rather than overwriting or
-    /// keeping it.
-    private static boolean isReplaced(IndexDescriptor index, IndexEntry old, IndexEntry next) {
-        return index.isBeingBuilt() && !old.value().equals(next.value());
-    }
-
-    /// In an index that is being built the entries are locked first, so that the backfill, not this
-    /// transaction, loses a conflict over one. It is deleted even if absent, which stops a backfill
-    /// that has read the old row. A unique key may belong to another row, which keeps it.
-    private void removeEntries(IndexDescriptor index, List<IndexEntry> entries, ByteSlice rowKey) {
-        if (!index.isBeingBuilt()) {
-            for (int i = 0; i < entries.size(); i++) {
-                removeEntry(index, entries.get(i), rowKey);
-            }
-            return;
-        }
-        for (int from = 0; from < entries.size(); from += LOCKED_ENTRIES_MAX) {
-            List<IndexEntry> batch =
-                    entries.subList(from, Math.min(entries.size(), from + LOCKED_ENTRIES_MAX));
-            List<ByteSlice> keys = batch.stream().map(IndexEntry::key).toList();
-            List<LockedRow> locked =
-                    frame.run().latest().lock(keys, RowLock.UPDATE, WaitPolicy.WAIT);
-            // The result must be used before the next write.
-            List<IndexEntry> own = new ArrayList<>();
-            for (int i = 0; i < keys.size(); i++) {
-                ByteSlice stored = locked.get(i).value();
-                if (stored == null || rows.rowKeyOf(index, keys.get(i), stored).equals(rowKey)) {
-                    own.add(batch.get(i));
-                }
-            }
-            own.forEach(entry -> removeEntry(index, entry, rowKey));
-        }
-    }
-
-    private void removeEntry(IndexDescriptor index, IndexEntry entry, ByteSlice rowKey) {
-        Cancellation.step();
-        boolean isDeferrable = index.isDistinct() && !index.unique();
-        statement.writeWithRow(entry.key(), null, rowKey);
-        enqueue(index, VectorEntries.DELETED, rowKey);
-        if ((entry.mustBeUnique() || index.isExclusion() || isDeferrable)
-                && !statement.isOptimistic()) {
-            // An insert of a conflicting value must wait to learn whether the entry goes.
-            statement.changesKeyOf(entry.key());
-        }
-    }
-
-    private void writeEntry(
-            IndexDescriptor index, IndexEntry entry, ByteSlice rowKey, @Nullable Object[] row) {
-        Cancellation.step();
-        if (entry.mustBeUnique()) {
-            statement.insert(entry.key(), entry.value(), duplicate(index, row));
-        } else {
-            statement.writeWithRow(entry.key(), entry.value(), rowKey);
-            enqueue(index, entry.value(), rowKey);
-            if (index.isDistinct() || index.isExclusion()) {
-                pending.entered(changed, index, row);
-            }
-        }
-    }
-
-    /// Records a changed entry in the queue of a vector index. The key has this transaction's start, so it conflicts with nothing.
-    /// The index of a temporary table is never partitioned, and needs no queue.
-    private void enqueue(IndexDescriptor index, ByteSlice value, ByteSlice rowKey) {
-        if (index.offers(Capability.NEAREST_SEARCH) && !Schema.isTemporary(table.schema())) {
-            ByteSlice key =
-                    new VectorKeys(table, index)
-                            .key(
-                                    VectorKeys.Section.QUEUE,
-                                    statement.transaction().start().value(),
-                                    rows.referenceOf(rowKey));
-            statement.writeWithRow(key, value, rowKey);
-        }
-    }
-
-    /// The error if a new row's key exists in an index. It is kept until the commit, and rows may be long: it
-    /// holds no more of them than it tells.
-    private DuplicateError duplicate(IndexDescriptor index, @Nullable Object[] row) {
-        SessionFormat format = frame.context().call().format();
-        Schema schema =
-                Check.present(frame.context().system(), "rows are written on the gateway").schema();
-        if (index.equals(table.primary()) || rows.tellsColumnsOf(index)) {
-            return new DuplicateKey(rows, index, format, schema);
-        }
-        return new DuplicateKey.OfColumns(table, index, rows.columnsOf(index, row), format, schema);
     }
 
     private String failingRow(@Nullable Object[] row) {

@@ -2,26 +2,38 @@ package io.quorate.sql.exec.dml;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.exec.index.AnnouncedChanges;
+import io.quorate.sql.exec.index.StoredRow;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Checks and writes the rows of a change. They have the columns of the table that the statement names, wherever they
 /// are stored.
 sealed interface TableWriter permits RowWriter, TreeWriter {
     static TableWriter of(PlanNode.ChangedTable table, Frame frame) {
+        return of(table, frame, _ -> {});
+    }
+
+    /// Returns a writer that passes each row key and unique index key that it deletes to
+    /// `freedKeys`.
+    static TableWriter of(PlanNode.ChangedTable table, Frame frame, Consumer<ByteSlice> freedKeys) {
         PlanNode.Members members = table.members();
         return members == null
-                ? new RowWriter(table, frame)
-                : new TreeWriter(table, members, frame);
+                ? new RowWriter(table, table.viewChecks(), frame, freedKeys)
+                : new TreeWriter(table, members, frame, freedKeys);
     }
 
     /// For the action of a foreign key, which the statement's views and policies do not limit. A tree that an action
     /// reaches has none of those.
     static TableWriter ofAction(PlanNode.ChangedTable table, Frame frame) {
-        return table.members() == null ? new RowWriter(table, List.of(), frame) : of(table, frame);
+        return table.members() == null
+                ? new RowWriter(table, List.of(), frame, _ -> {})
+                : of(table, frame);
     }
 
     /// A row that may be changed: the input's own where nothing is computed into it.
@@ -47,6 +59,31 @@ sealed interface TableWriter permits RowWriter, TreeWriter {
 
     /// Inserts a row whose keys in the indexes of `absent` are locked and known not to exist.
     void insert(ByteSlice key, @Nullable Object[] row, List<IndexDescriptor> absent);
+
+    /// Whether an update or a deletion may have to read what an index holds for its row.
+    boolean readsIndexes();
+
+    /// Announces the rows that are updated or deleted next, so that those reads can share requests.
+    void expect(List<StoredRow> rows);
+
+    /// Returns the same changes, and [announces][#expect] their rows in batches while they are
+    /// iterated.
+    ///
+    /// @param storedRow gives the row that a change updates or deletes, or null for an insertion
+    default Iterable<@Nullable Object[]> expecting(
+            Iterable<@Nullable Object[]> changes,
+            Function<@Nullable Object[], @Nullable StoredRow> storedRow) {
+        return readsIndexes()
+                ? () -> new AnnouncedChanges(changes.iterator(), storedRow, this::expect)
+                : changes;
+    }
+
+    /// As the other form, for changes that begin with the table's `width` columns and the row's
+    /// key.
+    default Iterable<@Nullable Object[]> expecting(
+            Iterable<@Nullable Object[]> changes, int width) {
+        return expecting(changes, change -> new StoredRow(TargetRows.keyAt(change, width), change));
+    }
 
     void delete(ByteSlice key, @Nullable Object[] row);
 
@@ -78,6 +115,6 @@ sealed interface TableWriter permits RowWriter, TreeWriter {
             @Nullable ByteSlice key,
             @Nullable Object @Nullable [] excluded) {}
 
-    /// @param row checked, or the old row of an update
+    /// @param row a checked row
     List<Arbiter> arbiters(PlanNode.OnConflict conflict, ByteSlice key, @Nullable Object[] row);
 }

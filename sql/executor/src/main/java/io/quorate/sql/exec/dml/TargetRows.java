@@ -82,6 +82,7 @@ final class TargetRows implements AutoCloseable {
             PlanNode plan,
             Operator input,
             PlanNode.ChangedTable table,
+            TableWriter writer,
             RowLock mode,
             Frame frame,
             @Nullable Consumer<@Nullable Object[]> beforeLock,
@@ -91,7 +92,7 @@ final class TargetRows implements AutoCloseable {
                     beforeLock == null
                             ? of(plan, input, table, mode, frame)
                             : lockAfter(beforeLock, plan, input, table, mode, frame)) {
-                targets.rows.forEach(action);
+                writer.expecting(targets.rows, targets.keySlot).forEach(action);
             }
             return;
         }

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.dml.TableWriter.Arbiter;
+import io.quorate.sql.exec.index.StoredRow;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.stored.Deparser;
@@ -21,8 +22,10 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Hands each row of a change to the partition or inheritor that has it or takes it.
@@ -30,6 +33,7 @@ final class TreeWriter implements TableWriter {
     private final TableTree tree;
     private final PlanNode.Members members;
     private final Frame frame;
+    private final Consumer<ByteSlice> freedKeys;
 
     /// For what the root asks of all rows.
     private final RowWriter root;
@@ -37,7 +41,12 @@ final class TreeWriter implements TableWriter {
     /// By the number of the member. Looked up by key only.
     private final Map<Integer, RowWriter> writers = new HashMap<>();
 
-    TreeWriter(PlanNode.ChangedTable table, PlanNode.Members members, Frame frame) {
+    TreeWriter(
+            PlanNode.ChangedTable table,
+            PlanNode.Members members,
+            Frame frame,
+            Consumer<ByteSlice> freedKeys) {
+        this.freedKeys = freedKeys;
         this.tree = members.tree();
         this.members = members;
         this.frame = frame;
@@ -137,6 +146,22 @@ final class TreeWriter implements TableWriter {
     }
 
     @Override
+    public boolean readsIndexes() {
+        return members.tables().values().stream().anyMatch(RowWriter::hasComputedIndex);
+    }
+
+    @Override
+    public void expect(List<StoredRow> rows) {
+        Map<RowWriter, List<StoredRow>> byWriter = new LinkedHashMap<>();
+        for (StoredRow row : rows) {
+            Member member = tree.memberOf(row.key());
+            byWriter.computeIfAbsent(writerOf(member), _ -> new ArrayList<>())
+                    .add(new StoredRow(row.key(), stored(member, row.values())));
+        }
+        byWriter.forEach(RowWriter::expect);
+    }
+
+    @Override
     public void delete(ByteSlice key, @Nullable Object[] row) {
         Member member = tree.memberOf(key);
         writerOf(member).delete(key, stored(member, row));
@@ -233,7 +258,12 @@ final class TreeWriter implements TableWriter {
     }
 
     private RowWriter writerOf(Member member) {
-        return writers.computeIfAbsent(member.number(), _ -> new RowWriter(tableOf(member), frame));
+        return writers.computeIfAbsent(
+                member.number(),
+                _ -> {
+                    PlanNode.ChangedTable table = tableOf(member);
+                    return new RowWriter(table, table.viewChecks(), frame, freedKeys);
+                });
     }
 
     private PlanNode.ChangedTable tableOf(Member member) {

@@ -72,7 +72,7 @@ public final class UpdateOperator extends ChangeOperator {
         if (triggers == null) {
             write(changes, writer, width);
         } else {
-            for (@Nullable Object[] change : changes) {
+            for (@Nullable Object[] change : writer.expecting(changes, width)) {
                 Change each = changeOf(change, width);
                 writeOne(each.sourceRow(), each.newRow(), writer, triggers);
             }
@@ -146,6 +146,7 @@ public final class UpdateOperator extends ChangeOperator {
                 node.input(),
                 input,
                 node.table(),
+                writer,
                 RowLock.NO_KEY_UPDATE,
                 frame(),
                 frame().run().callsVolatileRoutine()
@@ -199,7 +200,7 @@ public final class UpdateOperator extends ChangeOperator {
         // A subquery in SET may have made another part of the statement write a row first.
         BitSet taken = new BitSet(0);
         int index = 0;
-        for (@Nullable Object[] change : changes) {
+        for (@Nullable Object[] change : writer.expecting(changes, width)) {
             Change each = changeOf(change, width);
             Cancellation.step();
             if (frame().run().isWritten(each.oldKey())) {

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.exclusion.ExclusionChecker;
 import io.quorate.sql.exclusion.ExclusionIndex;
 import io.quorate.sql.exec.dml.TableWriter.Arbiter;
+import io.quorate.sql.exec.index.StoredRow;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -102,7 +103,7 @@ public final class UpsertOperator extends ChangeOperator {
 
     @Override
     void change() {
-        TableWriter writer = TableWriter.of(node.table(), frame());
+        TableWriter writer = TableWriter.of(node.table(), frame(), freed -> known.put(freed, null));
         triggers = triggersOf(node.table());
         if (triggers != null) {
             triggers.begin(Event.INSERT);
@@ -175,6 +176,16 @@ public final class UpsertOperator extends ChangeOperator {
 
     private void write(List<Proposal> batch, TableWriter writer) {
         tentative.clear();
+        if (conflict.updates() && knownRows.size() > 1 && writer.readsIndexes()) {
+            writer.expect(
+                    knownRows.entrySet().stream()
+                            .sorted(Map.Entry.comparingByKey())
+                            .map(row ->
+                                    new StoredRow(
+                                            row.getKey(),
+                                            writer.decode(row.getKey(), row.getValue())))
+                            .toList());
+        }
         for (Proposal proposal : batch) {
             int obstacle = obstacle(proposal);
             countLookups(proposal, obstacle);
@@ -406,12 +417,6 @@ public final class UpsertOperator extends ChangeOperator {
         writer.checkViews(newRow);
         writer.removeOld(oldKey, oldRow, newKey, newRow);
         writer.writeNew(oldKey, oldRow, newKey, newRow);
-        for (Arbiter arbiter : writer.arbiters(conflict, oldKey, oldRow)) {
-            ByteSlice gone = arbiter.key();
-            if (gone != null) {
-                known.put(gone, null);
-            }
-        }
         wrote(newKey, writer.arbiters(conflict, newKey, newRow));
         changed(returned(newRow, oldKey, oldRow));
     }

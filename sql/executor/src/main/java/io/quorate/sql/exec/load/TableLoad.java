@@ -8,6 +8,7 @@ import io.quorate.region.api.LoadPage;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.TableRows;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
@@ -63,7 +64,8 @@ public final class TableLoad {
         this.duplicates = duplicates;
         this.timestamps = timestamps;
         primary = new Index(rows.table().primary(), true);
-        indexes.forEach(index -> secondary.add(new Index(index, false)));
+        IndexRecords.withRecords(rows.table(), indexes)
+                .forEach(index -> secondary.add(new Index(index, false)));
     }
 
     /// The key that a new row will have.

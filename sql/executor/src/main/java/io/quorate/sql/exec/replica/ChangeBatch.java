@@ -213,8 +213,9 @@ public final class ChangeBatch {
                                         .rowKeyOf(entry))
                         .toList();
         List<ByteSlice> unread = rowKeys.stream().filter(key -> !byKey.containsKey(key)).toList();
-        if (!unread.isEmpty()) {
-            statement.prefetch(unread);
+        List<KeyValue> rows = unread.isEmpty() ? entries : statement.prefetch(unread);
+        if (rows != null) {
+            writer.expect(rows);
         }
         if (statement.isOptimistic()) {
             return new HashSet<>();

@@ -147,7 +147,11 @@ public final class IndexReader {
 
     /// What the row that was read last must still satisfy; null if the index has decided.
     public IndexAccess.@Nullable Recheck recheck() {
-        return postings != null && postings.isExact() ? null : access.recheck();
+        IndexAccess.Recheck recheck = access.recheck();
+        if (recheck == null || entriesOnly) {
+            return null;
+        }
+        return postings != null && postings.isExact() && !recheck.mayBeStale() ? null : recheck;
     }
 
     /// The next row of the table, or entry, as key and value; null after the last.

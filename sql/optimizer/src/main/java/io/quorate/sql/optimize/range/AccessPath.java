@@ -9,12 +9,14 @@ import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.TermCondition;
+import io.quorate.sql.row.IndexRecords;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One way to read the rows of a table that satisfy a predicate: spans of an index in one direction, a search of
@@ -116,6 +118,21 @@ public final class AccessPath {
     /// The conjuncts besides [#rest] that a row must satisfy if the search turns out to be inexact.
     public List<Expr> rechecked() {
         return kind == IndexAccess.Kind.TERMS ? conditions : List.of();
+    }
+
+    /// The conjuncts that a fetched row must satisfy although its entry does, because an index of
+    /// the path [may have stale entries][IndexRecords#mayHaveStaleEntries]. A union filters by all
+    /// conjuncts anyway.
+    List<Expr> unproven(TableDescriptor table) {
+        boolean mayBeStale =
+                search == null
+                        ? IndexRecords.mayHaveStaleEntries(table, index)
+                        : search.matches()
+                                .anyMatch(match ->
+                                        IndexRecords.mayHaveStaleEntries(table, match.index()));
+        return mayBeStale && !isUnion()
+                ? Stream.concat(implied.stream(), conditions.stream()).toList()
+                : List.of();
     }
 
     /// Null if it has no search.

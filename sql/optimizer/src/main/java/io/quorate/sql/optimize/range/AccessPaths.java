@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.VersionColumn;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.plan.TermCondition;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -111,7 +112,9 @@ public final class AccessPaths {
                                 index,
                                 columns.getFirst().value(),
                                 conjuncts.stream()
-                                        .filter(each -> !Implication.holds(implied, each))
+                                        .filter(each ->
+                                                IndexRecords.mayHaveStaleEntries(table, index)
+                                                        || !Implication.holds(implied, each))
                                         .toList()));
             }
         }

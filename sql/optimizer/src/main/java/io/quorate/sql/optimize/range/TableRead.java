@@ -211,10 +211,11 @@ public final class TableRead {
     /// @param firstSlot where the table's columns begin in the row that the path's conjuncts read
     public IndexAccess access(AccessPath path, int firstSlot, Function<Expr, Scalar> compiler) {
         IndexAccess access = path.access(compiler);
-        if (path.rechecked().isEmpty()) {
+        List<Expr> unproven = path.unproven(requireTable());
+        List<Expr> checks = new ArrayList<>(unproven.isEmpty() ? path.rechecked() : unproven);
+        if (checks.isEmpty()) {
             return access;
         }
-        List<Expr> checks = new ArrayList<>(path.rechecked());
         if (!policy.isEmpty()) {
             checks.removeIf(each -> isOfPolicy(each, firstSlot));
             checks.addFirst(
@@ -227,7 +228,8 @@ public final class TableRead {
                 new IndexAccess.Recheck(
                         new TableRows(
                                 requireTable(), scan.withKey() ? null : Slots.union(columns, read)),
-                        compiler.apply(Exprs.and(checks))));
+                        compiler.apply(Exprs.and(checks)),
+                        !unproven.isEmpty()));
     }
 
     /// Restores the type modifiers of the table's columns, which index expressions are matched with.

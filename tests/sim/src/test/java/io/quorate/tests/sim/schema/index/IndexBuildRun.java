@@ -76,7 +76,7 @@ final class IndexBuildRun {
         HaltJudge.judge(world, plan);
         assertThat(ended).as("every job ends after %s", plan).isTrue();
         assertThat(commits).isPositive();
-        world.run(world.env(), () -> execute(random, "ADMIN CHECK TABLE t"));
+        world.run(world.env(), () -> execute(random, workload.check()));
     }
 
     private void changeIndexes(SimRandom random, Faults faults) {
@@ -99,7 +99,7 @@ final class IndexBuildRun {
             while (!execute(random, "SELECT FROM pg_index WHERE NOT indisvalid").isEmpty()) {
                 world.env().tasks().sleepNanos(300_000_000);
             }
-            execute(random, "ADMIN CHECK TABLE t");
+            execute(random, workload.check());
             if (random.chance(0.15)) {
                 execute(random, "ALTER TABLE t SPLIT AT RANDOM 1");
             }

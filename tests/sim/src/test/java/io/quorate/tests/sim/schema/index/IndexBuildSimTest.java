@@ -10,4 +10,9 @@ class IndexBuildSimTest {
     void indexesMatchTheirTableUnderWritersAndFaults() {
         new SeedRunner(1, 200).run(seed -> IndexBuildRun.run(seed, new OrderedWorkload()));
     }
+
+    @Test
+    void indexesMatchTheirTableWhateverTheirFunctionReturns() {
+        new SeedRunner(1, 100).run(seed -> IndexBuildRun.run(seed + 1, new UnstableWorkload()));
+    }
 }

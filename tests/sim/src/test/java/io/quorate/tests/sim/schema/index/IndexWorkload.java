@@ -17,6 +17,11 @@ interface IndexWorkload {
 
     String change(SimRandom random);
 
+    /// A statement that fails unless the indexes match the table.
+    default String check() {
+        return "ADMIN CHECK TABLE t";
+    }
+
     /// Runs inside a REPEATABLE READ transaction, after its changes.
     default void verifyReads(SqlConversation sql, SimRandom random) {}
 }
