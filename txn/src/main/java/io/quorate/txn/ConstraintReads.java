@@ -47,6 +47,14 @@ record ConstraintReads(
     }
 
     @Override
+    public void renewSnapshot() {
+        locking.run().requireCurrent();
+        locking.takeDeferred();
+        reads.dropPrefetched();
+        view.renew();
+    }
+
+    @Override
     public void guard(List<ByteSlice> keys, RowLock mode) {
         TransactionLocks locks = parts.locks();
         Timestamp read = view.timestamp();

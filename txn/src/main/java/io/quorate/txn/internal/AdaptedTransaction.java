@@ -186,8 +186,12 @@ public class AdaptedTransaction
 
     @Override
     public <T extends @Nullable Object> T atLatest(Supplier<T> check) {
-        throw unsupported("exclusion constraints");
+        return check.get();
     }
+
+    /// Only a nested statement can make this necessary, and those are refused.
+    @Override
+    public void renewSnapshot() {}
 
     @Override
     public void guard(List<ByteSlice> keys, RowLock mode) {
@@ -195,9 +199,7 @@ public class AdaptedTransaction
     }
 
     @Override
-    public void requireVisible(ByteSlice key) {
-        throw unsupported("exclusion constraints");
-    }
+    public void requireVisible(ByteSlice key) {}
 
     @Override
     public @Nullable Supplier<@Nullable ByteSlice> followWrites() {

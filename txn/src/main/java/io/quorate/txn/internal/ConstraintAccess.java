@@ -19,6 +19,10 @@ public interface ConstraintAccess {
     /// If a guarded key has a newer commit, only the check runs again, on a later snapshot, at every isolation level.
     <T extends @Nullable Object> T atLatest(Supplier<T> check);
 
+    /// At READ COMMITTED, checks the statement's writes so far, and gives the rest of the statement a new snapshot. The caller
+    /// must write no row that it has read before. The other levels keep their snapshot.
+    void renewSnapshot();
+
     /// Inside [#atLatest], locks keys without reading them. An optimistic transaction only notes them for its commit.
     ///
     /// @param keys in ascending order

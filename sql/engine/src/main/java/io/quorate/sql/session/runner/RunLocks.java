@@ -1,10 +1,8 @@
 package io.quorate.sql.session.runner;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
-import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
@@ -52,9 +50,6 @@ final class RunLocks implements OnDemandLocks {
 
     /// The tables that replanned checks and actions may reach, by oid.
     private final Map<Long, TableDescriptor> replannedTables = new TreeMap<>();
-
-    /// The referring tables that have passed [#requireSearchable].
-    private final Set<TableKeys> searchable = new HashSet<>();
 
     private @Nullable UnaryOperator<ConstraintChecks.Pending> replanning;
 
@@ -108,9 +103,6 @@ final class RunLocks implements OnDemandLocks {
                             TableLockMode.ROW_SHARE);
             case ConstraintChecks.Gone row -> {
                 TableKeys referring = row.dependent().table().keys();
-                if (!replannedTables.isEmpty() && searchable.add(referring)) {
-                    referring.tables().forEach(each -> requireSearchable(each, referring.table()));
-                }
                 lockForKey(referring.table(), referring::tables, PlanLocks.modeOf(row.action()));
             }
             case ConstraintChecks.Distinct _ -> {}
@@ -128,6 +120,11 @@ final class RunLocks implements OnDemandLocks {
         return replanning;
     }
 
+    @Override
+    public boolean mayLackLockRecords() {
+        return guard.isAheadOfSnapshot();
+    }
+
     Collection<TableDescriptor> replannedTables() {
         return replannedTables.values();
     }
@@ -140,33 +137,22 @@ final class RunLocks implements OnDemandLocks {
         return planned;
     }
 
-    /// Refuses a committed table that the statement itself has attached to a referring one. Until then, others could add rows to it
-    /// without locking the referenced keys, and the statement's snapshot would miss those.
-    private void requireSearchable(TableDescriptor table, TableDescriptor root) {
-        TableDescriptor bound = schema.table(table.oid());
-        boolean wasCovered =
-                bound != null
-                        && Hierarchy.lineage(bound, schema).stream()
-                                .anyMatch(each -> each.oid() == root.oid());
-        if (!wasCovered && active.hasChanged(table) && guard.isCommitted(table)) {
-            throw new QuorateException(
-                            ErrorCode.OBJECT_IN_USE,
-                            "cannot attach table \""
-                                    + table.name()
-                                    + "\" inside a statement that changes the keys it refers to")
-                    .withHint("Attach it before the statement.");
-        }
-    }
-
     private void lockForKey(
             TableDescriptor table, Supplier<List<TableDescriptor>> storing, TableLockMode mode) {
         Lock first = new Lock(table.oid(), mode);
         if (!canRestart || admittedForKeys.contains(first)) {
             return;
         }
-        // The transaction already holds the partitions that the statement has created.
-        List<TableDescriptor> tables =
-                storing.get().stream().filter(each -> schema.table(each.oid()) != null).toList();
+        List<TableDescriptor> tables = new ArrayList<>();
+        for (TableDescriptor each : storing.get()) {
+            if (!replannedTables.isEmpty() && guard.isNewerThan(schema, each)) {
+                throw outdated(each);
+            }
+            // The transaction already holds the partitions that the statement has created.
+            if (schema.table(each.oid()) != null) {
+                tables.add(each);
+            }
+        }
         List<Lock> wanted = new ArrayList<>(List.of(first));
         if (table.isPartitioned()) {
             tables.forEach(each -> wanted.add(new Lock(each.oid(), mode)));

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.constraint.CheckReplanner;
+import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.OnDemandLocks;
@@ -41,7 +42,7 @@ public final class StatementContext implements AutoCloseable {
     /// Null unless it was admitted with one.
     private @Nullable CompiledPlan plan;
 
-    /// Only a plan that writes takes any.
+    /// Only deferred checks and a plan that writes take any.
     private OnDemandLocks runLocks = OnDemandLocks.NONE;
 
     /// Null unless EXPLAIN ANALYZE measures this statement or one around it.
@@ -167,6 +168,12 @@ public final class StatementContext implements AutoCloseable {
                             canRestart);
         }
         return this;
+    }
+
+    /// Locks the tables of deferred checks, which then run in this context.
+    void admitChecks(List<ConstraintChecks.Pending> checks, CheckReplanner.Planning planning) {
+        runLocks = new RunLocks(functions.session().transactions(), planning, schema, null, true);
+        checks.forEach(runLocks::lock);
     }
 
     private WriterId writerId() {

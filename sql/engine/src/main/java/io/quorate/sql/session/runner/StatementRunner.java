@@ -347,8 +347,7 @@ public final class StatementRunner {
                                 checks.stream()
                                         .map(new CheckReplanner(schema, planning)::current)
                                         .toList();
-                        current.forEach(
-                                new RunLocks(transactions, planning, schema, null, true)::lock);
+                        context.admitChecks(current, planning);
                         DeferredChecker.check(current, context.execution(NO_PARAMETERS));
                         return true;
                     }

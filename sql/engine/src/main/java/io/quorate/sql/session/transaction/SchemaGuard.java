@@ -135,6 +135,11 @@ public final class SchemaGuard {
         return fixed != null && fixed.hasAdvanced();
     }
 
+    /// Whether the transaction keeps its snapshot, and binds against later definitions, its own or committed ones.
+    public boolean isAheadOfSnapshot() {
+        return fixed != null && (fixed.hasAdvanced() || active.changesSchema());
+    }
+
     boolean isFixed() {
         return fixed != null;
     }
@@ -223,9 +228,14 @@ public final class SchemaGuard {
         return newest.objects(temporary.database()).sequences().get(bound.oid());
     }
 
-    /// Whether other sessions know the table.
-    public boolean isCommitted(TableDescriptor table) {
-        return schemas.catalog().table(table.oid()) != null;
+    /// Whether another transaction has created a table since a statement was bound, or has altered it before the statement's own
+    /// trigger did.
+    public boolean isNewerThan(Schema bound, TableDescriptor table) {
+        TableDescriptor committed = schemas.catalog().table(table.oid());
+        TableDescriptor known = bound.table(table.oid());
+        return committed != null
+                && (known == null
+                        || (active.hasChanged(table) && committed.version() > known.version()));
     }
 
     /// Whether this schema is the node's newest, and leased.

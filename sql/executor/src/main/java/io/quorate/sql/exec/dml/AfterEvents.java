@@ -112,8 +112,11 @@ public final class AfterEvents implements EventRound.Handler {
         Set<PlanNode.ChangedTable> compiled = Collections.newSetFromMap(new IdentityHashMap<>());
         round.replaceChecks(check -> {
             Pending extended = replanning.apply(check);
-            if (extended != check && compiled.add(extended.table())) {
-                frame.run().addEvaluators(PlanCompiler.compile(extended.table()));
+            if (extended != check) {
+                renewSnapshotFor(extended);
+                if (compiled.add(extended.table())) {
+                    frame.run().addEvaluators(PlanCompiler.compile(extended.table()));
+                }
             }
             return extended;
         });
@@ -128,12 +131,21 @@ public final class AfterEvents implements EventRound.Handler {
                 replanning == null || replanning == applied ? check : replanning.apply(check);
         if (extended != check) {
             frame.run().addEvaluators(PlanCompiler.compile(extended.table()));
+            renewSnapshotFor(extended);
             replan(rest);
             List<Pending> remaining = new ArrayList<>(List.of(extended));
             rest.forEachCheck(remaining::add);
             checker.expectInstead(remaining);
         }
         checker.reach(extended);
+    }
+
+    /// Lets the search for referring rows see all rows of a table that a trigger has attached. Until then, other transactions could
+    /// add rows to that table without locking the referenced keys.
+    private void renewSnapshotFor(Pending extended) {
+        if (extended instanceof ConstraintChecks.Gone) {
+            frame.run().latest().constraints().renewSnapshot();
+        }
     }
 
     @Override

@@ -19,7 +19,7 @@ import io.quorate.sql.exec.constraint.ConstraintChecks.Pending;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Referring;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
-import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.plan.ReferencedPartitions;
 import io.quorate.sql.plan.TableKeys;
@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
 /// A row may refer to another only while it holds a KEY SHARE lock on the key it refers by. A transaction that
 /// removes a key locks it for UPDATE, and then looks for rows that refer to it; the lock is refused as that of a
 /// newer row where a referring row was committed since the statement's snapshot, so that the statement
-/// runs again and sees it.
+/// runs again and sees it. After a schema change the key may have no record of that commit, so the search
+/// [reads a new snapshot][RemovedKeys#runSearch].
 final class ConstraintChecker {
     private static final int LOCK_BATCH_KEYS = 512;
 
@@ -218,16 +219,39 @@ final class ConstraintChecker {
         if (found != null
                 && (frame.context().statement().isOptimistic()
                         || (found.lock != null && found.lock.covers(mode)))) {
+            requireVisible(change, mode, found.rows.values());
             return act(change, action, found.rows.values(), found.rows.isEmpty());
         }
-        Operator rows =
+        HeldRows rows =
                 found != null
-                        ? TargetRows.operator(found.rows.values())
-                        : frame.statement()
-                                .invoke(change.values())
-                                .operator(change.dependent().rows());
-        try (TargetRows targets = TargetRows.read(rows, change.dependent().table(), mode, frame)) {
+                        ? frame.run().hold(TargetRows.operator(found.rows.values()))
+                        : gone.runSearch(() -> search(change));
+        requireVisible(change, mode, rows);
+        try (TargetRows targets = TargetRows.lock(rows, change.dependent().table(), mode, frame)) {
             return act(change, action, targets.rows(), targets.rows().isEmpty());
+        }
+    }
+
+    private HeldRows search(Gone change) {
+        Frame invocation = frame.statement().invoke(change.values());
+        return frame.run().hold(invocation.operator(change.dependent().rows()));
+    }
+
+    /// Throws 40001 for a referring row that the transaction's snapshot lacks, unless the row's lock will do that.
+    private void requireVisible(Gone change, RowLock mode, Iterable<@Nullable Object[]> rows) {
+        StatementAccess statement = frame.run().latest();
+        if (!frame.context().onDemandLocks().mayLackLockRecords()
+                || (mode != RowLock.KEY_SHARE && !statement.isOptimistic())) {
+            return;
+        }
+        int keySlot = TargetRows.keySlotOf(change.dependent().table());
+        for (@Nullable Object[] row : rows) {
+            Cancellation.step();
+            statement.constraints().requireVisible(TargetRows.keyAt(row, keySlot));
+            if (mode == RowLock.KEY_SHARE) {
+                // One row is enough for the violation.
+                return;
+            }
         }
     }
 

@@ -156,7 +156,14 @@ final class RemovedKeys {
                 open.byRowPrefix().computeIfAbsent(prefix, _ -> new ArrayList<>(1)).add(search);
             }
         }
-        return searches.stream().allMatch(ReferringRows::search);
+        return runSearch(() -> searches.stream().allMatch(ReferringRows::search));
+    }
+
+    /// Runs a search for referring rows. It reads a new snapshot if the locks on the removed keys may not report newer rows.
+    <T> T runSearch(Supplier<T> search) {
+        return frame.context().onDemandLocks().mayLackLockRecords()
+                ? frame.run().latest().constraints().atLatest(search)
+                : search.get();
     }
 
     /// False if memory is short.

@@ -174,12 +174,11 @@ final class TargetRows implements AutoCloseable {
         return targets;
     }
 
-    /// Reads and, unless the commit looks for conflicts, locks. Rows that are gone by the time they are
+    /// Locks rows, unless the commit looks for conflicts. Rows that are gone by the time they are
     /// locked are left out, and those that another change of the same statement was faster to write.
     ///
     /// @param mode with KEY SHARE, which allows no change and only proves that a row exists, the first row is enough
-    static TargetRows read(Operator input, PlanNode.ChangedTable table, RowLock mode, Frame frame) {
-        HeldRows found = frame.run().hold(input);
+    static TargetRows lock(HeldRows found, PlanNode.ChangedTable table, RowLock mode, Frame frame) {
         return mode == RowLock.KEY_SHARE
                 ? lockAny(found, keySlotOf(table), frame)
                 : lockAll(found, table, mode, false, frame, _ -> {});

@@ -24,6 +24,12 @@ public interface OnDemandLocks {
     /// Before a check or action runs. That of a foreign key locks the key's other table.
     void lock(ConstraintChecks.Pending check);
 
+    /// Whether a referring row may be newer than the transaction's snapshot although the referenced key has no record of its lock.
+    /// A rewrite or an index rebuild loses such records, and a row that precedes its foreign key never took the lock.
+    default boolean mayLackLockRecords() {
+        return false;
+    }
+
     /// Extends checks to the partitions that the statement's triggers have added so far. Null if they have changed no definition.
     /// The result is the same object until they change another.
     default @Nullable UnaryOperator<ConstraintChecks.Pending> replanning() {
