@@ -116,6 +116,11 @@ public final class SimNetwork {
 
     // What ports do with it.
 
+    /// The ports of the machines that are up.
+    Collection<SimPort> ports() {
+        return ports.values();
+    }
+
     void connect(SimPort port) {
         ports.put(port.node(), port);
     }
@@ -180,16 +185,17 @@ public final class SimNetwork {
         }
     }
 
-    <M> void message(NodeId from, NodeId to, Network.Topic<M> topic, M message) {
+    <M> void message(SimPort sender, NodeId to, Network.Topic<M> topic, M message) {
+        NodeId from = sender.node();
         traced(Kind.SEND, topic.name(), from, to);
         if (losesMessage.test(message) || lost(from, to)) {
             return;
         }
         M received = overTheWire(from, to, topic.messages(), message);
         long sendNanos = sendNanos(from, to, Priority.current(), topic.messages(), message);
-        later(from, to, sendNanos, () -> deliverMessage(from, to, topic, received));
+        later(from, to, sendNanos, () -> deliverMessage(sender, to, topic, received));
         if (!from.equals(to) && random.chance(qualityOf(from, to).duplicateProbability())) {
-            later(from, to, sendNanos, () -> deliverMessage(from, to, topic, received));
+            later(from, to, sendNanos, () -> deliverMessage(sender, to, topic, received));
         }
     }
 
@@ -207,14 +213,17 @@ public final class SimNetwork {
                 scheduler.after(
                         CONNECT_TIMEOUT_NANOS, () -> call.notSent(to + " does not respond"));
             }
+        } else if (!call.caller().connectTo(port)) {
+            later(to, from, () -> call.noAnswer(to + " refuses the connection"));
         } else if (!port.handle(service, from, request, call)) {
             later(to, from, () -> call.notSent(to + " does not serve " + service.name()));
         }
     }
 
-    private <M> void deliverMessage(NodeId from, NodeId to, Network.Topic<M> topic, M message) {
+    private <M> void deliverMessage(SimPort sender, NodeId to, Network.Topic<M> topic, M message) {
+        NodeId from = sender.node();
         SimPort port = ports.get(to);
-        if (arrives(from, to, topic.name()) && port != null) {
+        if (arrives(from, to, topic.name()) && port != null && sender.connectTo(port)) {
             port.receive(topic, from, message);
         }
     }

@@ -1,6 +1,8 @@
 package io.quorate.sim;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Trace;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,10 @@ final class SimPort implements Network {
     private final Deque<Runnable> arrivals = new ArrayDeque<>();
     private @Nullable Thread receiverThread;
     private boolean receiving;
+    private @Nullable PeerGuard guard;
+
+    /// The ports that have accepted a connection from this one.
+    private final Map<NodeId, SimPort> connected = new TreeMap<>();
 
     SimPort(SimEnv env, SimNetwork network) {
         this.env = env;
@@ -79,7 +86,44 @@ final class SimPort implements Network {
 
     @Override
     public <M> void send(NodeId to, Topic<M> topic, M message) {
-        network.message(node(), to, topic, message);
+        network.message(this, to, topic, message);
+    }
+
+    @Override
+    public void guardWith(PeerGuard newGuard) {
+        guard = newGuard;
+    }
+
+    @Override
+    public void repeatHandshakes(Predicate<NodeId> peers) {
+        connected.keySet().removeIf(peers);
+        for (SimPort other : network.ports()) {
+            if (peers.test(other.node())) {
+                other.connected.remove(node());
+            }
+        }
+    }
+
+    /// Shakes hands with the target unless a connection stands. Returns whether the target accepts.
+    boolean connectTo(SimPort target) {
+        if (target.node().equals(node()) || target.equals(connected.get(target.node()))) {
+            return true;
+        }
+        if (target.accepts(this)) {
+            connected.put(target.node(), target);
+            return true;
+        }
+        // A refusal carries the credentials of the refusing node.
+        if (network.ports().contains(this)) {
+            var _ = accepts(target);
+        }
+        return false;
+    }
+
+    private boolean accepts(SimPort peer) {
+        ByteSlice credentials = peer.guard == null ? ByteSlice.EMPTY : peer.guard.credentials();
+        return guard == null
+                || guard.examine(peer.node(), VersionRange.SUPPORTED, credentials) == null;
     }
 
     /// Starts the handler of a request that arrived; false if there is none.

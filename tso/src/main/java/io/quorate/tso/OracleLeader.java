@@ -16,6 +16,7 @@ import io.quorate.tso.clock.PeerClocks;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.meta.MetaCommand;
 import io.quorate.tso.meta.MetaResult;
+import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
 import io.quorate.tso.oracle.AgedTimestamp;
@@ -114,6 +115,8 @@ final class OracleLeader {
             case TsoRequest.TransferSchemaLeases(List<NodeId> nodes, long version) ->
                     agree(new MetaCommand.TransferLeases(nodes, version));
             case TsoRequest.ChangeNodes(NodeChange change) -> changeNodes(change);
+            case TsoRequest.ClaimDirectory(NodeId node, DirectoryClaims.Claim claim) ->
+                    agree(new MetaCommand.ClaimDirectory(node, claim));
             case TsoRequest.ReadMap() ->
                     surelyLeads() ? new TsoReply.CurrentMap(directory.map()) : notLeader();
             case TsoRequest.ReadClockHistory() -> clockHistory();
@@ -292,6 +295,7 @@ final class OracleLeader {
                     new TsoReply.LeaseGranted(version, until);
             case MetaResult.LeaseRefused(long minimum) -> new TsoReply.LeaseRefused(minimum);
             case MetaResult.OldLeases old -> new TsoReply.OldLeases(old.leases());
+            case MetaResult.Claims(DirectoryClaims claims) -> new TsoReply.Claims(claims);
             case MetaResult.Released() -> new TsoReply.Released();
             case MetaResult.NodesChanged(NodeOutcome outcome) -> new TsoReply.NodesChanged(outcome);
             case MetaResult.LimitRaised _ -> throw Check.unreachable("no node asks for the limit");

@@ -11,9 +11,11 @@ import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.tso.clock.PeerClocks;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.meta.MetaStateMachine;
+import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.oracle.LeaderTerm;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// This node's replica of the oracle's group. A node that is no member has one as well, which knows
@@ -23,6 +25,7 @@ final class OracleReplica {
     private final RaftStore store;
     private final List<NodeId> firstVoters;
     private final NodeDirectory directory;
+    private final Consumer<DirectoryClaims> claims;
     private final PeerClocks clocks;
     private final ReentrantLock beginning = new ReentrantLock();
     private volatile Life life;
@@ -34,11 +37,13 @@ final class OracleReplica {
             RaftStore store,
             List<NodeId> firstVoters,
             NodeDirectory directory,
+            Consumer<DirectoryClaims> claims,
             PeerClocks clocks) {
         this.env = env;
         this.store = store;
         this.firstVoters = firstVoters;
         this.directory = directory;
+        this.claims = claims;
         this.clocks = clocks;
         life = begin();
         store.onUnknownGroup(GroupId.ORACLE, this::invited);
@@ -87,7 +92,8 @@ final class OracleReplica {
                         env.disk(),
                         save -> env.tasks().start("oracle-save", save),
                         term,
-                        directory::learn);
+                        directory::learn,
+                        claims);
         return new Life(store.openOrJoin(GroupId.ORACLE, firstVoters, machine), term, machine);
     }
 

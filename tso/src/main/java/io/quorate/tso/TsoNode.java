@@ -10,8 +10,11 @@ import io.quorate.raftstore.internal.HealthModel;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.clock.PeerClocks;
+import io.quorate.tso.internal.directory.DirectoryGuard;
+import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.rpc.TsoService;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One node's share in the oracle: a replica of its group, its service on the network, and the
@@ -36,8 +39,28 @@ public final class TsoNode {
     ///
     /// @param directory told of each change of the cluster map
     public TsoNode(Env env, RaftStore store, List<NodeId> firstVoters, NodeDirectory directory) {
+        this(env, store, firstVoters, directory, _ -> {});
+    }
+
+    /// Also passes the replicated claims to the guard. Not a stable API.
+    public TsoNode(
+            Env env,
+            RaftStore store,
+            List<NodeId> firstVoters,
+            NodeDirectory directory,
+            DirectoryGuard guard) {
+        this(env, store, firstVoters, directory, guard::learn);
+        guard.whenSuperseded(_ -> registry.close());
+    }
+
+    private TsoNode(
+            Env env,
+            RaftStore store,
+            List<NodeId> firstVoters,
+            NodeDirectory directory,
+            Consumer<DirectoryClaims> claims) {
         PeerClocks clocks = new PeerClocks(env, directory);
-        replica = new OracleReplica(env, store, firstVoters, directory, clocks);
+        replica = new OracleReplica(env, store, firstVoters, directory, claims, clocks);
         OracleLeader leader = new OracleLeader(env, replica, directory, clocks);
         clocks.start(leader::offsetMillis);
         health = store.healthModel();

@@ -1,6 +1,9 @@
 package io.quorate.common.env;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.VersionRange;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// How nodes talk. Requests, replies and messages are immutable records: inside one process they
@@ -62,6 +65,13 @@ public interface Network {
         return false;
     }
 
+    /// Subjects all later handshakes to the guard. A network inside one process has no handshakes.
+    default void guardWith(PeerGuard guard) {}
+
+    /// Closes the connections that this node has opened to these peers, and has the guard examine
+    /// again those that they have opened. Never blocks.
+    default void repeatHandshakes(Predicate<NodeId> peers) {}
+
     /// How every network waits for what comes of a call; null if nothing does in time.
     ///
     /// @param giveUp tells the other node of a cancel
@@ -85,5 +95,17 @@ public interface Network {
 
     interface Receiver<M> {
         void receive(NodeId from, M message);
+    }
+
+    /// Decides which connections from other nodes a network accepts. Its methods must not block.
+    interface PeerGuard {
+        /// Returns the bytes that this node presents in a handshake.
+        ByteSlice credentials();
+
+        /// Examines what a peer has presented. Returns why it is refused, or null if it is accepted.
+        ///
+        /// @param release the cluster versions of the peer's release
+        /// @param credentials empty if the peer has no guard
+        @Nullable String examine(NodeId peer, VersionRange release, ByteSlice credentials);
     }
 }

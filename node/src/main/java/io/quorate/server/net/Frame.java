@@ -30,13 +30,16 @@ sealed interface Frame {
     /// @param priority of the connection's traffic. Releases up to 0.3.0 neither send nor read it
     /// @param process a random number for this run of the sender, which then also takes calls and messages on the connection.
     ///     Releases up to 0.4.0 neither send nor read it
+    /// @param credentials for the receiver's guard; empty if the sender has none. Releases up to
+    ///     0.5.0 neither send nor read them
     record Hello(
             long clusterId,
             int node,
             int target,
             VersionRange versions,
             Priority priority,
-            long process)
+            long process,
+            ByteSlice credentials)
             implements Frame {}
 
     /// The answer to an unacceptable hello, and the last frame of its connection.
@@ -107,6 +110,9 @@ sealed interface Frame {
                             case BULK -> 2;
                         });
                 out.putLong(hello.process());
+                if (!hello.credentials().isEmpty()) {
+                    out.putBytes(hello.credentials());
+                }
             }
             case Refused refused -> {
                 out.putByte(5);
@@ -169,14 +175,16 @@ sealed interface Frame {
                                 0,
                                 new VersionRange(1, 1),
                                 Priority.FOREGROUND,
-                                NO_PROCESS)
+                                NO_PROCESS,
+                                ByteSlice.EMPTY)
                         : new Hello(
                                 clusterId,
                                 node,
                                 in.getInt(),
                                 new VersionRange(in.getByte(), newest),
                                 readPriority(in),
-                                in.remaining() == 0 ? NO_PROCESS : in.getLong());
+                                in.remaining() == 0 ? NO_PROCESS : in.getLong(),
+                                in.remaining() == 0 ? ByteSlice.EMPTY : in.getBytes());
             }
             case 1 -> new Call(in.getVarLong(), in.getString(), in.getRaw(in.remaining()));
             case 2 -> new Reply(in.getVarLong(), 0, in.getRaw(in.remaining()));

@@ -64,7 +64,8 @@ public final class GuestCall {
                                 target,
                                 VERSIONS,
                                 Priority.SYSTEM,
-                                Frame.NO_PROCESS)
+                                Frame.NO_PROCESS,
+                                ByteSlice.EMPTY)
                         .head());
         Frame call = new Frame.Call(CALL_ID, service.name(), body.intoSlice());
         out.putRaw(call.head());

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,9 @@ final class Peer {
 
     private volatile boolean closed; // written under lock
 
+    /// How often this node has closed its connections on purpose. Written under `lock`.
+    private final AtomicInteger disconnects = new AtomicInteger();
+
     /// Where the peer may be. Guarded by `lock`.
     private List<InetSocketAddress> addresses;
 
@@ -66,6 +70,9 @@ final class Peer {
     /// What a peer needs of its node's network.
     interface Host {
         Frame.Hello hello(NodeId target, Priority priority);
+
+        /// Returns why the guard refuses the sender of a hello; null if it does not.
+        @Nullable String examine(Frame.Hello hello);
 
         /// The active foreground connection that a process of a lower node has opened; null if there is none.
         @Nullable Connection openedBy(long process);
@@ -142,6 +149,17 @@ final class Peer {
             if (shared != null) {
                 shared.close();
             }
+            disconnect();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Closes the connections that this node has opened. Their next use opens them again.
+    void disconnect() {
+        lock.lock();
+        try {
+            disconnects.incrementAndGet();
             for (Promise<Link> link : links.values()) {
                 link.complete(CLOSED);
                 Link connected = link.peek();
@@ -150,6 +168,7 @@ final class Peer {
                     own.close();
                 }
             }
+            links.clear();
         } finally {
             lock.unlock();
         }
@@ -243,6 +262,7 @@ final class Peer {
         private final InetSocketAddress dialed;
         private final Requests requests;
         private volatile @Nullable Connection connection;
+        private final int disconnectsBefore = disconnects.get();
         private boolean isAdmitted;
 
         private Outgoing(Priority priority, InetSocketAddress dialed) {
@@ -262,6 +282,11 @@ final class Peer {
 
         @Override
         void frame(Channel channel, Frame frame) {
+            if (frame instanceof Frame.Hello hello && hello.process() == Frame.NO_PROCESS) {
+                // A refusal follows. The credentials may tell this node's guard the reason.
+                var _ = host.examine(hello);
+                return;
+            }
             if (!(frame instanceof Frame.Refused)) {
                 noteReachable(channel);
             }
@@ -277,6 +302,9 @@ final class Peer {
 
         @Override
         void closed(String reason) {
+            if (disconnects.get() != disconnectsBefore) {
+                return;
+            }
             logOutage(dialed, reason);
             if (!isAdmitted) {
                 skip(dialed);

@@ -37,6 +37,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,6 +85,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
     private final Peer.Host host = new PeerHost();
 
     private volatile @Nullable Env env;
+    private volatile @Nullable PeerGuard guard;
 
     private record Offered(long process, Connection connection) {}
 
@@ -256,6 +258,26 @@ public final class TcpNetwork implements Network, AutoCloseable {
     }
 
     @Override
+    public void guardWith(PeerGuard newGuard) {
+        guard = newGuard;
+    }
+
+    @Override
+    public void repeatHandshakes(Predicate<NodeId> affected) {
+        peers.forEach((id, peer) -> {
+            if (affected.test(id)) {
+                peer.disconnect();
+            }
+        });
+        for (Channel channel : accepted) {
+            Incoming incoming = channel.pipeline().get(Incoming.class);
+            if (incoming != null) {
+                channel.eventLoop().execute(() -> incoming.examineAgain(affected));
+            }
+        }
+    }
+
+    @Override
     public void close() {
         if (loops.isClosed()) {
             return;
@@ -358,13 +380,24 @@ public final class TcpNetwork implements Network, AutoCloseable {
     private final class PeerHost implements Peer.Host {
         @Override
         public Frame.Hello hello(NodeId target, Priority priority) {
+            PeerGuard current = guard;
             return new Frame.Hello(
                     clusterId,
                     node.value(),
                     target.value(),
                     VersionRange.SUPPORTED,
                     priority,
-                    priority == Priority.FOREGROUND ? process : Frame.NO_PROCESS);
+                    priority == Priority.FOREGROUND ? process : Frame.NO_PROCESS,
+                    current == null ? ByteSlice.EMPTY : current.credentials());
+        }
+
+        @Override
+        public @Nullable String examine(Frame.Hello hello) {
+            PeerGuard current = guard;
+            return current == null || hello.node() == Frame.GUEST
+                    ? null
+                    : current.examine(
+                            new NodeId(hello.node()), hello.versions(), hello.credentials());
         }
 
         @Override
@@ -383,7 +416,8 @@ public final class TcpNetwork implements Network, AutoCloseable {
         }
     }
 
-    private record Admitted(NodeId from, Connection connection, Peer.Requests requests) {}
+    private record Admitted(
+            NodeId from, Frame.Hello hello, Connection connection, Peer.Requests requests) {}
 
     /// A connection that another node opened.
     private final class Incoming extends FrameHandler {
@@ -433,15 +467,27 @@ public final class TcpNetwork implements Network, AutoCloseable {
                         channel,
                         "%s expects n%d here, but this is %s; check --peers"
                                 .formatted(sender(hello), hello.target(), node));
+            } else if (host.examine(hello) instanceof String reason) {
+                Outbox.of(channel).send(host.hello(new NodeId(hello.node()), Priority.SYSTEM));
+                refuse(channel, reason);
             } else {
                 admit(channel, hello);
+            }
+        }
+
+        /// Closes the connection if the guard now refuses its hello. For the channel's event loop.
+        private void examineAgain(Predicate<NodeId> affected) {
+            Admitted peer = admitted;
+            if (peer != null && affected.test(peer.from()) && host.examine(peer.hello()) != null) {
+                peer.connection().close();
             }
         }
 
         private void admit(Channel channel, Frame.Hello hello) {
             NodeId from = hello.node() == Frame.GUEST ? node : new NodeId(hello.node());
             Connection connection = new Connection(from, channel);
-            admitted = new Admitted(from, connection, new Dispatcher(from, hello.priority()));
+            admitted =
+                    new Admitted(from, hello, connection, new Dispatcher(from, hello.priority()));
             strangers.remove(channel);
             if (hello.process() == Frame.NO_PROCESS) {
                 return;

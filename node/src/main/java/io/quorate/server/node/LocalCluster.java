@@ -16,6 +16,7 @@ import io.quorate.pgwire.ClientTls;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.server.net.LocalHub;
+import io.quorate.tso.internal.directory.DirectoryGuard;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Several nodes in this process, each with a directory of its own below one.
@@ -125,6 +127,8 @@ public final class LocalCluster implements AutoCloseable {
                     MachineEnv.of(
                             id, directory.resolve(id.toString()), hub.join(id), turns, cutOff));
         }
+        DirectoryGuard.requireCurrent(
+                machines.stream().collect(Collectors.toMap(Env::node, Env::disk)));
         // No node counts these threads as its load. Their failures arrive as outcomes.
         openAll(
                 new MachineTasks(turns, _ -> {}),

@@ -50,6 +50,7 @@ import io.quorate.tso.NodeRegistry;
 import io.quorate.tso.TsoNode;
 import io.quorate.tso.internal.ClusterClock;
 import io.quorate.tso.internal.VersionMigration;
+import io.quorate.tso.internal.directory.DirectoryAdmission;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.GarbageCollection;
 import io.quorate.txn.api.GarbageConfig;
@@ -157,10 +158,15 @@ public final class QuorateNode implements AutoCloseable {
                 Founding.await(
                         boundTemporaryFiles(machine, descriptors), directory, placement.replicas());
         env = founding.env();
+        DirectoryAdmission admission =
+                components.add(
+                        new DirectoryAdmission(machine, founding, self, directory),
+                        DirectoryAdmission::close);
         // The engine opens after the Raft store, which locks the directory and checks its owner.
         // It also closes after that store, whose appliers write to it until they end.
         Components belowRaft = components.reserve();
         try {
+            admission.await();
             raft =
                     new RaftStore(
                             env,
@@ -169,7 +175,7 @@ public final class QuorateNode implements AutoCloseable {
                                             Runtime.getRuntime().availableProcessors()
                                                     / heap.nodes()));
             components.onStop(raft::close);
-            tso = new TsoNode(env, raft, founding.firstVoters(), directory);
+            tso = new TsoNode(env, raft, founding.firstVoters(), directory, admission.guard());
             components.onStop(tso::stop);
             registry = tso.registry();
 
@@ -230,6 +236,7 @@ public final class QuorateNode implements AutoCloseable {
             startSql();
             monitor = components.add(startMonitor(), NodeMonitor::close);
             directory.subscribe(this::checkMembership);
+            admission.guard().whenSuperseded(why -> expelAfter(0, why));
         } catch (RuntimeException | Error failure) {
             components.abort(failure);
             throw failure;
@@ -429,8 +436,8 @@ public final class QuorateNode implements AutoCloseable {
         return server;
     }
 
-    /// Tells the listener why, once the node has been removed from the cluster or its release is too old for it. By
-    /// then it serves no clients any more, and only remains to be closed.
+    /// Tells the listener why, once the node has been removed from the cluster, its directory is
+    /// superseded, or its release is too old. By then it serves no clients any more, and only remains to be closed.
     public void whenExpelled(Consumer<QuorateException> listener) {
         expelled.whenDone(listener);
     }
@@ -446,15 +453,19 @@ public final class QuorateNode implements AutoCloseable {
     private void checkMembership(ClusterMap map) {
         QuorateException refusal = map.refusal(env.node(), VersionRange.SUPPORTED);
         if (refusal != null) {
-            env.tasks()
-                    .start(
-                            "expelled",
-                            () -> {
-                                env.tasks().sleepNanos(LINGER_NANOS);
-                                endClients();
-                                expelled.complete(refusal);
-                            });
+            expelAfter(LINGER_NANOS, refusal);
         }
+    }
+
+    private void expelAfter(long delayNanos, QuorateException why) {
+        env.tasks()
+                .start(
+                        "expelled",
+                        () -> {
+                            env.tasks().sleepNanos(delayNanos);
+                            endClients();
+                            expelled.complete(why);
+                        });
     }
 
     Task startEndingClients() {

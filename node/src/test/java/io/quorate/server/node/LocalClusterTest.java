@@ -37,6 +37,16 @@ class LocalClusterTest {
         startAndClose(3);
     }
 
+    @Test
+    void aReplacedDirectoryDoesNotStart() throws IOException {
+        startAndClose(3);
+        Path replaced = Files.move(data.resolve("n3"), data.resolve("replaced"));
+        startAndClose(3);
+        Files.move(data.resolve("n3"), data.resolve("replacement"));
+        Files.move(replaced, data.resolve("n3"));
+        assertThatThrownBy(() -> start(3).close()).hasMessageContaining("node 3 is out of date");
+    }
+
     /// Starts the cluster while a file is in the place of one of its directories.
     private void failToStart(int count, String directory) throws IOException {
         Path obstacle = data.resolve(directory);

@@ -56,6 +56,17 @@ public final class Archive {
         return charter == null ? 0 : charter.id();
     }
 
+    /// The random number of a disk; 0 if it has none, or is older than charters.
+    public static long numberOf(Disk disk) throws IOException {
+        ByteSlice found = fileOn(disk).read();
+        return found == null ? 0 : Codecs.decode(Notes.CODEC, found).disk();
+    }
+
+    /// Whether a Raft log was ever opened on the disk.
+    public static boolean hasLog(Disk disk) throws IOException {
+        return disk.list(DIRECTORY).stream().anyMatch(name -> name.endsWith(".log"));
+    }
+
     /// Makes a disk that of the only first node of a new cluster.
     public static void foundAlone(Disk disk, NodeId node, long charterId) throws IOException {
         Charter charter = new Charter(charterId, new TreeMap<>(Map.of(node, charterId)));
@@ -101,7 +112,7 @@ public final class Archive {
     }
 
     private Notes begin(List<NodeId> nodes) throws IOException {
-        if (env.disk().list(DIRECTORY).stream().anyMatch(name -> name.endsWith(".log"))) {
+        if (hasLog(env.disk())) {
             TreeMap<NodeId, Long> voters = new TreeMap<>();
             nodes.forEach(node -> voters.put(node, 0L));
             return new Notes(0, Ballot.NONE, null, new Charter(0, voters));

@@ -191,11 +191,16 @@ final class Replication {
     }
 
     private void checkOwnAcknowledgement(Message.AppendReply reply) {
-        Check.that(
-                reply.index() <= replica.log.lastIndex(),
-                "nobody acknowledges %s past the end %s",
-                reply.index(),
-                replica.log.lastIndex());
+        if (reply.index() > replica.log.lastIndex()) {
+            throw Check.unreachable(
+                    ("node %d has committed entry %d, but this leader's log ends at %d, so a node has voted with an older copy of its"
+                                    + " data directory; stop all nodes, keep their directories, and run `quorate recover` on that of node %d")
+                            .formatted(
+                                    reply.from(),
+                                    reply.index(),
+                                    replica.log.lastIndex(),
+                                    reply.from()));
+        }
         Check.that(
                 reply.from() != replica.id
                         || reply.index() <= replica.log.lastHandedOutForWriting(),

@@ -8,6 +8,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.nodes.NodeChange;
 import java.util.List;
 
@@ -49,6 +50,10 @@ public sealed interface MetaCommand {
     /// Answered by [MetaResult.NodesChanged].
     @Tag(6)
     record ChangeNodes(NodeChange change) implements MetaCommand {}
+
+    /// Answered by [MetaResult.Claims]. Cluster version 6.
+    @Tag(24)
+    record ClaimDirectory(NodeId node, DirectoryClaims.Claim claim) implements MetaCommand {}
 
     /// Answered by [MetaResult.LockLeases].
     @Tag(20)

@@ -17,8 +17,8 @@ final class MetaFile {
     /// "QTSO".
     private static final int MAGIC = 0x5154_534f;
 
-    /// 2: the members of the group. 3: the cluster map and the lock leases. 4: the clock history.
-    private static final int VERSION = 4;
+    /// One more than the state's layout, since version 2 added the members of the group.
+    private static final int VERSION = MetaState.NEWEST_LAYOUT + 1;
 
     private final WholeFile file;
 
@@ -40,7 +40,7 @@ final class MetaFile {
     static ByteWriter encode(Saved saved) {
         ByteWriter out = new ByteWriter(256);
         out.putInt(MAGIC);
-        out.putByte(saved.state().hasClockHistory() ? VERSION : 3);
+        out.putByte(saved.state().layout() + 1);
         out.putLong(saved.index());
         out.putLong(saved.term());
         Membership members = saved.members();
@@ -78,8 +78,7 @@ final class MetaFile {
         long index = in.getLong();
         long term = in.getLong();
         Membership members = version >= 2 && in.getBoolean() ? Membership.CODEC.read(in) : null;
-        Saved saved =
-                new Saved(index, term, members, MetaState.read(in, version >= 3, version >= 4));
+        Saved saved = new Saved(index, term, members, MetaState.read(in, version - 1));
         in.expectEnd();
         return saved;
     }

@@ -3,6 +3,7 @@ package io.quorate.tso.meta;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.nodes.NodeOutcome;
 import java.util.List;
 
@@ -18,6 +19,8 @@ public sealed interface MetaResult {
     record LeaseRefused(long minimumVersion) implements MetaResult {}
 
     record OldLeases(List<OldLease> leases) implements MetaResult {}
+
+    record Claims(DirectoryClaims claims) implements MetaResult {}
 
     record Released() implements MetaResult {}
 

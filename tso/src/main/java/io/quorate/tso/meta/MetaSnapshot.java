@@ -12,13 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// `docs/internals/rpc.md`.
 record MetaSnapshot(long index, long term, Membership members, ByteSlice bytes)
         implements SnapshotSource {
-    /// 2: the cluster map and the lock leases. 3: the clock history. An older snapshot may still wait on disk to be
-    /// installed.
-    private static final int VERSION = 3;
+    /// The state's layout. An older snapshot may still wait on disk to be installed.
+    private static final int VERSION = MetaState.NEWEST_LAYOUT;
 
     static ByteSlice encode(MetaState state) {
         ByteWriter out = new ByteWriter();
-        out.putByte(state.hasClockHistory() ? VERSION : 2);
+        out.putByte(state.layout());
         state.write(out);
         return out.toSlice();
     }
@@ -34,7 +33,7 @@ record MetaSnapshot(long index, long term, Membership members, ByteSlice bytes)
             if (version < 1 || version > VERSION) {
                 throw new CorruptBytes("the oracle's state has version " + version);
             }
-            MetaState state = MetaState.read(in, version >= 2, version >= 3);
+            MetaState state = MetaState.read(in, version);
             in.expectEnd();
             return state;
         }

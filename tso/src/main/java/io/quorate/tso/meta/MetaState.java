@@ -10,6 +10,7 @@ import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
 import io.quorate.tso.nodes.NodeRules;
@@ -25,6 +26,12 @@ final class MetaState {
     /// The first id that PostgreSQL leaves to users.
     static final long FIRST_ID = 16_384;
 
+    // The layouts of the encoded state. Each appends a part to the one before.
+    private static final int WITH_MAP = 2;
+    private static final int WITH_CLOCK_HISTORY = 3;
+    private static final int WITH_CLAIMS = 4;
+    static final int NEWEST_LAYOUT = WITH_CLAIMS;
+
     private long limitMillis;
     private long nextId = FIRST_ID;
     private long minimumVersion;
@@ -35,6 +42,7 @@ final class MetaState {
     private final SortedMap<Long, Lease> lockLeases = new TreeMap<>();
 
     private ClusterMap map = ClusterMap.EMPTY;
+    private DirectoryClaims claims = DirectoryClaims.EMPTY;
 
     private ClockHistory clockHistory = ClockHistory.EMPTY;
 
@@ -56,9 +64,17 @@ final class MetaState {
         return clockHistory;
     }
 
-    /// Never before cluster version 3. Until then the state is written as older releases read it.
-    boolean hasClockHistory() {
-        return !clockHistory.equals(ClockHistory.EMPTY);
+    /// Returns the oldest layout that holds this state. A part stays empty until its cluster version
+    /// is active, so older releases can read the state until then.
+    int layout() {
+        if (!claims.isEmpty()) {
+            return WITH_CLAIMS;
+        }
+        return clockHistory.equals(ClockHistory.EMPTY) ? WITH_MAP : WITH_CLOCK_HISTORY;
+    }
+
+    DirectoryClaims claims() {
+        return claims;
     }
 
     ClusterMap map() {
@@ -105,6 +121,10 @@ final class MetaState {
                     map = done.map();
                 }
                 yield new MetaResult.NodesChanged(outcome);
+            }
+            case MetaCommand.ClaimDirectory(NodeId node, DirectoryClaims.Claim claim) -> {
+                claims = claims.with(node, claim);
+                yield new MetaResult.Claims(claims);
             }
             case MetaCommand.ChangeLockLeases(List<Lease> added, List<Long> removed) -> {
                 added.forEach(lease -> lockLeases.put(lease.id(), lease));
@@ -168,13 +188,15 @@ final class MetaState {
         });
         map.write(out);
         Codecs.list(Lease.class).write(List.copyOf(lockLeases.values()), out);
-        if (hasClockHistory()) {
+        if (layout() >= WITH_CLOCK_HISTORY) {
             clockHistory.write(out);
+        }
+        if (layout() >= WITH_CLAIMS) {
+            Codecs.of(DirectoryClaims.class).write(claims, out);
         }
     }
 
-    /// @param hasMap false for formats from before the cluster map and the lock leases
-    static MetaState read(ByteReader in, boolean hasMap, boolean hasClockHistory) {
+    static MetaState read(ByteReader in, int layout) {
         MetaState state = new MetaState();
         state.limitMillis = in.getVarLong();
         state.nextId = in.getVarLong();
@@ -188,14 +210,17 @@ final class MetaState {
                 held.put(in.getVarLong(), new Timestamp(in.getLong()));
             }
         }
-        if (hasMap) {
+        if (layout >= WITH_MAP) {
             state.map = ClusterMap.read(in);
             Codecs.list(Lease.class)
                     .read(in)
                     .forEach(lease -> state.lockLeases.put(lease.id(), lease));
         }
-        if (hasClockHistory) {
+        if (layout >= WITH_CLOCK_HISTORY) {
             state.clockHistory = ClockHistory.read(in);
+        }
+        if (layout >= WITH_CLAIMS) {
+            state.claims = Codecs.of(DirectoryClaims.class).read(in);
         }
         return state;
     }

@@ -12,6 +12,7 @@ import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.api.StateMachine;
 import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.nodes.DirectoryClaims;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public final class MetaStateMachine implements StateMachine {
     private final MetaFile file;
     private final RoleListener listener;
     private final Consumer<ClusterMap> maps;
+    private final Consumer<DirectoryClaims> claims;
     private final Executor saver;
 
     /// Held while the file is written.
@@ -63,9 +65,15 @@ public final class MetaStateMachine implements StateMachine {
     /// Loads what was saved. Throws where the file is damaged.
     ///
     /// @param maps told the cluster map whenever it may have changed, before any result is
+    /// @param claims told the directory claims at the same times
     /// @param saver runs the periodic saves, whose syncs would otherwise hold up the timestamps
     public MetaStateMachine(
-            Disk disk, Executor saver, RoleListener listener, Consumer<ClusterMap> maps) {
+            Disk disk,
+            Executor saver,
+            RoleListener listener,
+            Consumer<ClusterMap> maps,
+            Consumer<DirectoryClaims> claims) {
+        this.claims = claims;
         this.saver = saver;
         this.maps = maps;
         this.file = new MetaFile(disk);
@@ -165,6 +173,7 @@ public final class MetaStateMachine implements StateMachine {
         clockHistory = state.clockHistory();
         map = state.map();
         maps.accept(map);
+        claims.accept(state.claims());
     }
 
     /// Waits for a periodic save that is under way, and starts no other. For any thread.

@@ -6,6 +6,7 @@ import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.nodes.NodeOutcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,9 @@ public sealed interface TsoReply {
 
     @Tag(20)
     record History(ClockHistory history) implements TsoReply {}
+
+    @Tag(24)
+    record Claims(DirectoryClaims claims) implements TsoReply {}
 
     /// The asked node does not lead; `leader` does, as far as it knows.
     record NotLeader(@Nullable NodeId leader) implements TsoReply {}

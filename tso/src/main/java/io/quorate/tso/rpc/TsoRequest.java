@@ -2,6 +2,7 @@ package io.quorate.tso.rpc;
 
 import io.quorate.common.codec.Tag;
 import io.quorate.common.env.NodeId;
+import io.quorate.tso.nodes.DirectoryClaims;
 import io.quorate.tso.nodes.NodeChange;
 import java.util.List;
 
@@ -48,4 +49,8 @@ public sealed interface TsoRequest {
     /// Moves the oracle's time past that millisecond. Answered by [TsoReply.Timestamps], with a later timestamp. Cluster version 5.
     @Tag(23)
     record AdvancePast(long millis) implements TsoRequest {}
+
+    /// Answered by [TsoReply.Claims], which lack the claim if it has lost. Cluster version 6.
+    @Tag(24)
+    record ClaimDirectory(NodeId node, DirectoryClaims.Claim claim) implements TsoRequest {}
 }

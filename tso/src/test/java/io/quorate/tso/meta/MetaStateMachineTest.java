@@ -21,6 +21,8 @@ import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.nodes.DirectoryClaims;
+import io.quorate.tso.nodes.DirectoryClaims.Claim;
 import io.quorate.tso.nodes.NodeChange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,6 +43,7 @@ class MetaStateMachineTest {
     private Disk disk;
     private MetaStateMachine machine;
     private long index;
+    private DirectoryClaims claims = DirectoryClaims.EMPTY;
     private ClusterMap map = ClusterMap.EMPTY;
 
     @BeforeEach
@@ -64,6 +67,21 @@ class MetaStateMachineTest {
         map = ClusterMap.EMPTY;
         newMachine().install(snapshot);
         assertThat(map).isEqualTo(registered);
+    }
+
+    @Test
+    void theFirstClaimOfAGenerationWinsAndSurvivesARestartAndASnapshot() {
+        Claim winner = new Claim(1, -7, "host:1");
+        for (Claim claim :
+                List.of(new Claim(0, 5, ""), winner, new Claim(1, 8, ""), new Claim(0, 5, ""))) {
+            apply(new MetaCommand.ClaimDirectory(NODE_1, claim));
+        }
+        machine.makeDurable();
+        SnapshotSource snapshot = newMachine().snapshot(Membership.ofVoters(List.of(NODE_1)));
+        machine.destroy();
+        claims = DirectoryClaims.EMPTY;
+        newMachine().install(snapshot);
+        assertThat(claims.of(NODE_1)).isEqualTo(winner);
     }
 
     @Test
@@ -290,6 +308,7 @@ class MetaStateMachineTest {
                         roles.add("follows " + term);
                     }
                 },
-                newest -> map = newest);
+                newest -> map = newest,
+                newest -> claims = newest);
     }
 }

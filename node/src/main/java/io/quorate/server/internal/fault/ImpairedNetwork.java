@@ -8,6 +8,7 @@ import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /// A network with slow and cut links. The sender applies the faults to a message, and the caller to both a request and its
 /// reply.
@@ -42,6 +43,16 @@ final class ImpairedNetwork implements Network {
     @Override
     public <M> void listen(Topic<M> topic, Receiver<M> receiver) {
         env.network().listen(topic, receiver);
+    }
+
+    @Override
+    public void guardWith(PeerGuard guard) {
+        env.network().guardWith(guard);
+    }
+
+    @Override
+    public void repeatHandshakes(Predicate<NodeId> peers) {
+        env.network().repeatHandshakes(peers);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
@@ -73,11 +74,14 @@ public final class AddressBook implements AutoCloseable {
 
     /// Tells the listener once another process has registered under this node's id, as when it was rebuilt elsewhere while this one
     /// was cut off. Call it after the node has started: until then a new directory may replay old maps.
+    /// Only for cluster versions without directory claims.
     public void whenReplaced(Consumer<QuorateException> listener) {
         AtomicBoolean wasRegistered = new AtomicBoolean();
         directory.subscribe(map -> {
             boolean isRegistered = isRegistered(own(), map);
-            if (wasRegistered.getAndSet(isRegistered) && !isRegistered) {
+            if (wasRegistered.getAndSet(isRegistered)
+                    && !isRegistered
+                    && map.version() < ClusterFeature.DIRECTORY_CLAIMS.since()) {
                 listener.accept(
                         new QuorateException(
                                         ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,

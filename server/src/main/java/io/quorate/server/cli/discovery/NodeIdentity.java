@@ -8,6 +8,7 @@ import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
@@ -47,7 +48,8 @@ public final class NodeIdentity {
     /// So many nodes are asked for their map at a start.
     private static final int ASKED_MAX = 8;
 
-    /// Marks a directory whose node has been found running on another one.
+    /// Marks a directory whose node has been found running on another one. It is written only at
+    /// cluster versions without directory claims.
     private static final String REPLACED = "raft/replaced";
 
     private final Path data;
@@ -123,7 +125,8 @@ public final class NodeIdentity {
         GuestCall.Result<ClusterMap> probe = probe(id, newest);
         if (probe instanceof GuestCall.Answered<ClusterMap>(ClusterMap theirs)
                 && theirs.isReplicated()
-                && theirs.id() == stored.id()) {
+                && theirs.id() == stored.id()
+                && theirs.version() < ClusterFeature.DIRECTORY_CLAIMS.since()) {
             // Throws if the other process has meanwhile opened this same directory.
             checkWritable();
             // A service manager repeats this start, which would succeed at the other's next stop.

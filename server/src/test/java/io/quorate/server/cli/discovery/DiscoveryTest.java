@@ -9,6 +9,7 @@ import io.quorate.testing.DefaultTier;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -121,10 +122,38 @@ final class DiscoveryTest {
         assertThatThrownBy(() -> machines.node(3)).hasMessageContaining("already running");
 
         machines.stop(3, 4);
-        join(3);
-        assertThatThrownBy(() -> machines.node(3)).hasMessageContaining("is out of date");
+        assertSuperseded(3);
         join(4);
         assertServes(4);
+    }
+
+    @Test
+    void aCopyAtANewAddressSupersedesItsOriginal() throws IOException, SQLException {
+        bootstrapWithPeers();
+        machines.stop(3);
+        machines.copyData(3, 4);
+        Path claims = machines.data(1).resolve("raft/claims");
+        long savedMillis = claims.toFile().lastModified();
+        join(4);
+        assertServes(4);
+        Machines.await("node 1 has the claim", () -> claims.toFile().lastModified() != savedMillis);
+        machines.stop(4);
+        assertSuperseded(3);
+    }
+
+    @Test
+    void anEmptyNodeWithoutAMajorityGivesWayToTheRealOne() throws SQLException {
+        bootstrapWithPeers();
+        machines.stop(2, 3);
+        machines.joinAs(4, 3, 1);
+        Machines.await(
+                "the empty node listens",
+                () -> Files.exists(machines.data(4).resolve("raft/founding")));
+
+        join(3);
+        assertThatThrownBy(() -> machines.node(4))
+                .hasMessageContaining("node 3 is already running");
+        assertServes(3);
     }
 
     @Test
@@ -191,6 +220,17 @@ final class DiscoveryTest {
         IntStream.rangeClosed(1, 3).forEach(machine -> machines.startWithPeers(machine, machine));
         machines.awaitReady(1, 2, 3);
         machines.update(1, "CREATE TABLE t AS SELECT 0 AS n");
+    }
+
+    /// Its peers tell the machine's node that it is out of date, and then it does not start again.
+    private void assertSuperseded(int machine) {
+        join(machine);
+        CompletableFuture<String> reason = new CompletableFuture<>();
+        machines.node(machine).whenExpelled(why -> reason.complete(why.message()));
+        assertThat(reason).succeedsWithin(PATIENCE).asString().contains("is out of date");
+        machines.stop(machine);
+        join(machine);
+        assertThatThrownBy(() -> machines.node(machine)).hasMessageContaining("is out of date");
     }
 
     private void join(int... which) {

@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Nodes in this process that start as `quorate node` does. Each runs on a numbered machine, which has a loopback address and a directory.
 final class Machines implements AutoCloseable {
@@ -60,6 +61,11 @@ final class Machines implements AutoCloseable {
     /// Starts the machine's node with `--join` and the addresses of those machines, without waiting.
     void join(int machine, int... seeds) {
         start(machine, null, Map.of(), addresses(seeds));
+    }
+
+    /// As [#join], with `--id`.
+    void joinAs(int machine, int id, int... seeds) {
+        start(machine, new NodeId(id), Map.of(), addresses(seeds));
     }
 
     /// Starts it with `--id`, and the first three machines as `--peers`.
@@ -104,6 +110,14 @@ final class Machines implements AutoCloseable {
 
     void moveData(int from, int to) throws IOException {
         Files.move(data(from), data(to));
+    }
+
+    void copyData(int from, int to) throws IOException {
+        try (Stream<Path> files = Files.walk(data(from))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, data(to).resolve(data(from).relativize(file)));
+            }
+        }
     }
 
     void wipe(int machine) throws IOException {

@@ -39,6 +39,8 @@ import io.quorate.sql.QuorateSql;
 import io.quorate.sql.internal.SystemKeys;
 import io.quorate.tso.TsoNode;
 import io.quorate.tso.internal.VersionMigration;
+import io.quorate.tso.internal.directory.DirectoryAdmission;
+import io.quorate.tso.internal.directory.DirectoryGuard;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
@@ -454,6 +456,15 @@ public final class Cluster {
         }
     }
 
+    /// A superseded node keeps running, unlike a real one, so that only the handshakes protect the others.
+    private DirectoryGuard admit(
+            Env machine, Founding founding, NodeRecord self, NodeDirectory directory) {
+        DirectoryAdmission admission = new DirectoryAdmission(machine, founding, self, directory);
+        admission.await();
+        admission.guard().whenSuperseded(why -> refusals.accept(why));
+        return admission.guard();
+    }
+
     private Node open(Env machine, MemoryStorage storage) {
         NodeId id = machine.node();
         VersionRange versions = releases.getOrDefault(id, VersionRange.SUPPORTED);
@@ -480,8 +491,16 @@ public final class Cluster {
                         .withSnapshots(snapshots)
                         .withProcessors(1 + env.random().nextInt(16))
                         .withFaults(switches.log());
+        String zone = "zone" + id.value() % layout.zones();
+        NodeRecord self =
+                new NodeRecord(id, id.toString(), zone, NodeRecord.State.ACTIVE, versions);
+        DirectoryGuard guard =
+                switches.trustNewDisks() ? null : admit(machine, founding, self, directory);
         RaftStore raft = new RaftStore(env, config);
-        TsoNode tso = new TsoNode(env, raft, firstVoters, directory);
+        TsoNode tso =
+                guard == null
+                        ? new TsoNode(env, raft, firstVoters, directory)
+                        : new TsoNode(env, raft, firstVoters, directory, guard);
         engines.put(id, layout.engines().apply(env, new MemoryEngine(storage)));
         RegionStore regions =
                 new RegionStore(
@@ -500,10 +519,7 @@ public final class Cluster {
         raft.reportStatements(() -> Arrays.stream(statements.counts()).sum());
         raft.place(
                 directory, layout.placement(), () -> policies.apply(id), tso.registry()::drained);
-        String zone = "zone" + id.value() % layout.zones();
-        tso.registry()
-                .register(
-                        new NodeRecord(id, id.toString(), zone, NodeRecord.State.ACTIVE, versions));
+        tso.registry().register(self);
         RegionRouter router =
                 regions.manage(
                         new RegionManagement(

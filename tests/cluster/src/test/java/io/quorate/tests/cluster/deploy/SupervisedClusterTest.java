@@ -67,6 +67,7 @@ final class SupervisedClusterTest {
                 supervisor = opened;
                 bootstrap();
                 disturbUnderLoad(new SplittableRandom(seed));
+                returnReplacedVolume(shuffled(NODES, new SplittableRandom(seed)));
                 readdressAll();
             } catch (AssertionError | RuntimeException failure) {
                 seeds.blame(seed);
@@ -189,6 +190,33 @@ final class SupervisedClusterTest {
                     Sql.execute(supervisor.url(List.of(node)), insert);
                     return true;
                 });
+    }
+
+    /// A node is rebuilt while its volume is not mounted. After a power cut the volume returns, and
+    /// meets only a node that has missed the last commit.
+    private void returnReplacedVolume(List<Integer> nodes) throws IOException {
+        int complete = nodes.get(0);
+        int behind = nodes.get(1);
+        int rebuilt = nodes.get(2);
+        supervisor.kill(rebuilt);
+        Path volume = supervisor.unmount(rebuilt);
+        supervisor.start(rebuilt);
+        supervisor.awaitReady();
+        supervisor.kill(behind);
+        commitAt(complete);
+        supervisor.kill(complete);
+        supervisor.kill(rebuilt);
+
+        supervisor.wipe(rebuilt);
+        supervisor.mount(rebuilt, volume);
+        supervisor.start(behind);
+        supervisor.start(rebuilt);
+        assertThat(supervisor.awaitRefusal(rebuilt)).contains("is out of date");
+        assertThat(supervisor.isReady(behind)).isFalse();
+
+        supervisor.start(complete);
+        bringBack(rebuilt, Change.WIPE);
+        supervisor.awaitReady();
     }
 
     /// All nodes return at new addresses, one of them empty, and the bootstrap step is repeated.

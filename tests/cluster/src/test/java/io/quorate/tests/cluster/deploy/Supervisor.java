@@ -87,6 +87,22 @@ final class Supervisor implements AutoCloseable {
         Subprocess.run("rm", "-r", directory.resolve("node" + node).toString());
     }
 
+    /// Takes the volume of a stopped node away, so that it starts on an empty directory.
+    Path unmount(int node) throws IOException {
+        return Files.move(
+                directory.resolve("node" + node),
+                Files.createTempDirectory(directory, "unmounted").resolve("volume"));
+    }
+
+    void mount(int node, Path volume) throws IOException {
+        Files.move(volume, directory.resolve("node" + node));
+    }
+
+    /// Waits until the node refuses to run, and returns its output.
+    String awaitRefusal(int node) {
+        return running.remove(node).awaitExit(1);
+    }
+
     /// Gives a stopped node a new IP address. A pod keeps its name. A machine gets a new one, which each node finds in its
     /// environment file at its next start.
     void readdress(int node) throws IOException {
