@@ -55,6 +55,22 @@ record ConstraintReads(
     }
 
     @Override
+    public boolean keepsSnapshot() {
+        return parts.options().isolation() != Isolation.READ_COMMITTED;
+    }
+
+    @Override
+    public void noteDuplicate(ByteSlice entry) {
+        if (parts.buffer().has(entry)) {
+            return;
+        }
+        if (parts.validation().contradicts(entry)) {
+            throw Conflicts.readChanged(parts.options().autocommit());
+        }
+        parts.validation().countAsRead(entry);
+    }
+
+    @Override
     public void guard(List<ByteSlice> keys, RowLock mode) {
         TransactionLocks locks = parts.locks();
         Timestamp read = view.timestamp();

@@ -59,13 +59,18 @@ record ReadValidation(
     /// The error for an inserted key that exists. That it exists is a read: if a SERIALIZABLE transaction has seen it
     /// absent, or has read anything else that is outdated now, no serial order may have both answers.
     QuorateException duplicateOf(ByteSlice key, boolean autocommit) {
-        if (readSet != null
-                && snapshots.unvalidatedReader(lifetime.transactionSnapshot()).get(key) == null
-                && (readSet.contains(key) || hasOutdatedReads())) {
+        if (contradicts(key)) {
             return Conflicts.readChanged(autocommit);
         }
         countAsRead(key);
         return Check.present(buffer.duplicateOf(key), "only an inserted key must not exist");
+    }
+
+    /// Whether no serial order may have both the reads so far and the existence of a key.
+    boolean contradicts(ByteSlice key) {
+        return readSet != null
+                && snapshots.unvalidatedReader(lifetime.transactionSnapshot()).get(key) == null
+                && (readSet.contains(key) || hasOutdatedReads());
     }
 
     private boolean hasOutdatedReads() {

@@ -193,6 +193,17 @@ public class AdaptedTransaction
     @Override
     public void renewSnapshot() {}
 
+    /// The released interface cannot look past its snapshot.
+    @Override
+    public boolean keepsSnapshot() {
+        return false;
+    }
+
+    @Override
+    public void noteDuplicate(ByteSlice entry) {
+        get(entry);
+    }
+
     @Override
     public void guard(List<ByteSlice> keys, RowLock mode) {
         throw unsupported("exclusion constraints");

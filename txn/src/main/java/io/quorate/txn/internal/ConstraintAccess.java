@@ -23,6 +23,13 @@ public interface ConstraintAccess {
     /// must write no row that it has read before. The other levels keep their snapshot.
     void renewSnapshot();
 
+    /// Whether the transaction has one snapshot, past which a check can look with [#atLatest].
+    boolean keepsSnapshot();
+
+    /// Counts an index entry that makes a unique check fail as read. Throws 40001 if SERIALIZABLE
+    /// has read anything that contradicts the entry.
+    void noteDuplicate(ByteSlice entry);
+
     /// Inside [#atLatest], locks keys without reading them. An optimistic transaction only notes them for its commit.
     ///
     /// @param keys in ascending order

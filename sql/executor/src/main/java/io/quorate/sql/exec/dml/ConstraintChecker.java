@@ -26,9 +26,11 @@ import io.quorate.sql.plan.TableKeys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.encoding.TypeText;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.ConstraintAccess;
+import io.quorate.txn.internal.RowCursors;
+import io.quorate.txn.internal.ScanOptions;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -476,37 +479,67 @@ final class ConstraintChecker {
                         rows.prefix(next.index(), ConstraintChecks.values(next.row(), positions)),
                         next);
             }
-            frame.run().latest().constraints().runCheck(() -> requireDistinct(wanted));
+            requireDistinct(wanted);
         }
     }
 
+    /// Like an ordinary unique key, the check sees the rows that were committed since the snapshot.
+    /// READ COMMITTED gets there by running the statement again.
     private void requireDistinct(Map<ByteSlice, Distinct> wanted) {
         StatementAccess statement = frame.context().statement();
-        Cancellation.check();
-        if (wanted.size() > 1) {
-            statement.prefetch(wanted.keySet().stream().sorted().map(KeyRange::prefix).toList(), 2);
+        ConstraintAccess constraints = frame.run().latest().constraints();
+        if (!constraints.keepsSnapshot()) {
+            constraints.runCheck(() -> {
+                Duplicate found =
+                        findDuplicate(
+                                wanted,
+                                (keys, mode) -> statement.lock(keys, mode, WaitPolicy.WAIT));
+                if (found != null) {
+                    throw duplicate(found.check());
+                }
+            });
+            return;
         }
-        wanted.forEach((key, each) -> {
-            List<ByteSlice> entries = firstTwo(KeyRange.prefix(key), statement);
-            if (!entries.isEmpty()) {
-                // Waits for a transaction that removes one; if that commits, the check runs
-                // again.
-                statement.lock(entries, RowLock.KEY_SHARE, WaitPolicy.WAIT);
-                throw duplicate(each);
-            }
-        });
-        statement.dropPrefetched();
-        // Last, because the transaction awaited above may check the same values.
-        statement.lock(List.copyOf(wanted.keySet()), RowLock.UPDATE, WaitPolicy.WAIT);
+        Duplicate found =
+                constraints.<@Nullable Duplicate>atLatest(() ->
+                        findDuplicate(
+                                wanted,
+                                (keys, mode) ->
+                                        constraints.guard(keys.stream().sorted().toList(), mode)));
+        if (found != null) {
+            found.entries().forEach(constraints::noteDuplicate);
+            throw duplicate(found.check());
+        }
     }
 
-    /// Empty if the range has fewer.
-    private static List<ByteSlice> firstTwo(KeyRange range, StatementAccess statement) {
-        try (Transaction.RowCursor entries = statement.scan(range, false, 2)) {
-            KeyValue first = entries.next();
-            KeyValue second = first == null ? null : entries.next();
-            return first == null || second == null ? List.of() : List.of(first.key(), second.key());
+    private record Duplicate(Distinct check, List<ByteSlice> entries) {}
+
+    /// Returns the first value that has two entries. If there is none, locks the values.
+    private @Nullable Duplicate findDuplicate(
+            Map<ByteSlice, Distinct> wanted, BiConsumer<List<ByteSlice>, RowLock> lock) {
+        StatementAccess statement = frame.context().statement();
+        Cancellation.check();
+        List<ByteSlice> sorted = wanted.keySet().stream().sorted().toList();
+        List<List<KeyValue>> fronts =
+                statement
+                        .scan(
+                                sorted.stream().map(KeyRange::prefix).toList(),
+                                ScanOptions.first(2, false))
+                        .stream()
+                        .map(cursor -> RowCursors.take(cursor, 2))
+                        .toList();
+        for (Map.Entry<ByteSlice, Distinct> each : wanted.entrySet()) {
+            List<KeyValue> front = fronts.get(Collections.binarySearch(sorted, each.getKey()));
+            if (front.size() > 1) {
+                List<ByteSlice> entries = front.stream().map(KeyValue::key).toList();
+                // Waits for a transaction that removes one; if that commits, the check runs again.
+                lock.accept(entries, RowLock.KEY_SHARE);
+                return new Duplicate(each.getValue(), entries);
+            }
         }
+        // Last, because the transaction awaited above may check the same values.
+        lock.accept(List.copyOf(wanted.keySet()), RowLock.UPDATE);
+        return null;
     }
 
     private QuorateException duplicate(Distinct row) {

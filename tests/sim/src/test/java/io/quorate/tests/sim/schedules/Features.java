@@ -55,7 +55,8 @@ final class Features {
                     new Feature(0.3, SharedStateFeatures::transactionIds),
                     new Feature(0.2, SharedStateFeatures::openWriters),
                     new Feature(0.2, Features::tree),
-                    new Feature(0.2, RoutineFeatures::vectorSearch));
+                    new Feature(0.2, RoutineFeatures::vectorSearch),
+                    new Feature(0.3, Features::deferrableKey));
 
     private Features() {}
 
@@ -383,6 +384,32 @@ final class Features {
                 "INSERT INTO tree VALUES (100 + {new}, {twig}, 0, 0)",
                 "UPDATE tree SET n = n + 1 WHERE id = {twig}",
                 "UPDATE tree SET r = NULL WHERE id = {twig}");
+    }
+
+    /// A table whose primary key may repeat inside a transaction. Its rows keep their `u`.
+    private static void deferrableKey(Grammar g) {
+        String timing = g.oneOf("DEFERRABLE", "INITIALLY DEFERRED");
+        g.define("CREATE TABLE seat " + COLUMNS.replace("KEY", "KEY " + timing));
+        g.schema.tables().add("seat");
+        g.schema.inserts().add("INSERT INTO seat VALUES (1, 0, 1, 100), (2, 0, 2, 200)");
+        if (g.chance(0.5)) {
+            g.schema.placement().add("ALTER TABLE seat SPLIT AT (2), (3)");
+            g.schema.placement().add("ALTER TABLE seat SCATTER");
+        }
+        g.rule("query", "SELECT u, n FROM seat WHERE id = {key}");
+        g.rule(
+                "reseat",
+                "INSERT INTO seat VALUES ({free}, 0, 0, {amount})",
+                "UPDATE seat SET id = {key} WHERE u = {old}",
+                "UPDATE seat SET {set} WHERE id = {key}",
+                "DELETE FROM seat WHERE id = {key}");
+        g.rule("write", "{reseat}", "{reseat}");
+        String defer = "SET CONSTRAINTS seat_pkey DEFERRED; ";
+        g.rule(
+                "block",
+                defer + "UPDATE seat SET id = 2 WHERE u = 1; UPDATE seat SET id = 1 WHERE u = 2",
+                defer + "{reseat}; {reseat}",
+                defer + "{reseat}; SET CONSTRAINTS seat_pkey IMMEDIATE");
     }
 
     private static void views(Grammar g) {
