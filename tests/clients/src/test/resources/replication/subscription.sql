@@ -11,6 +11,7 @@ CREATE TABLE bag (a int, b int); CREATE INDEX ON bag (a); ALTER TABLE bag REPLIC
 CREATE TABLE heir () INHERITS (bag); ALTER TABLE heir REPLICA IDENTITY FULL
 CREATE TABLE filtered (k int PRIMARY KEY, v text, hidden text)
 CREATE TABLE tree (k int PRIMARY KEY, v text) PARTITION BY RANGE (k); CREATE TABLE rest (v text, k int NOT NULL); ALTER TABLE tree ATTACH PARTITION rest DEFAULT
+CREATE TABLE seat (k int PRIMARY KEY INITIALLY DEFERRED, v int); ALTER TABLE seat REPLICA IDENTITY FULL
 CREATE TABLE later (k int)
 ----
 -- On the publisher.
@@ -23,7 +24,8 @@ INSERT INTO "Key ""less" SELECT a, '{"a":  1}', 0.1::float8 + 0.2, '-1 day 2 hou
 INSERT INTO indexed SELECT E'a\t\\', g, g FROM generate_series(1, 9) g
 INSERT INTO bag VALUES (1, 1), (1, 1), (1, 2), (NULL, 3); INSERT INTO heir VALUES (1, 1)
 INSERT INTO filtered SELECT g, 'v', 'h' FROM generate_series(1, 9) g; INSERT INTO tree SELECT generate_series(1, 20), 'v'; INSERT INTO later VALUES (1)
-CREATE PUBLICATION p FOR TABLE plain, child, grandchild, "Key ""less", indexed, bag, login, reordered, tree, filtered (k, v) WHERE (k > 7) WITH (publish_via_partition_root)
+INSERT INTO seat VALUES (1, 1), (2, 2)
+CREATE PUBLICATION p FOR TABLE plain, seat, child, grandchild, "Key ""less", indexed, bag, login, reordered, tree, filtered (k, v) WHERE (k > 7) WITH (publish_via_partition_root)
 CREATE PUBLICATION "it's" FOR TABLE rest, filtered (k, v) WHERE (k IN (6, 7))
 CREATE PUBLICATION later FOR TABLE later; ALTER TABLE later ADD g int GENERATED ALWAYS AS (k + 1) STORED
 DO 'BEGIN ALTER PUBLICATION later SET (publish_generated_columns = stored); EXCEPTION WHEN syntax_error THEN ALTER TABLE later ALTER g DROP EXPRESSION; END'
@@ -40,6 +42,7 @@ UPDATE plain SET k = -k WHERE k > 1990; DELETE FROM plain WHERE k = 3
 INSERT INTO plain (k) SELECT generate_series(10000, 22000); UPDATE plain SET n = 7 WHERE k % 100 = 0
 UPDATE login SET v = 2; UPDATE login SET name = upper(name)
 UPDATE child SET place = 9 - place
+UPDATE seat SET k = 2 WHERE v = 1; UPDATE seat SET v = v * 10; UPDATE seat SET k = 1 WHERE v = 20
 UPDATE "Key ""less" SET f = 'NaN' WHERE a::text = '1.00'; DELETE FROM "Key ""less" WHERE a IS NULL
 UPDATE indexed SET v = 0; UPDATE indexed SET a = 'b' WHERE b > 4; DELETE FROM indexed WHERE b % 2 = 0
 UPDATE bag SET b = b + 1; DELETE FROM ONLY bag WHERE b = 3
@@ -52,6 +55,7 @@ UPDATE tree SET k = k + 3; DELETE FROM tree WHERE k % 3 = 0
 SELECT count(*), md5(string_agg(p::text, '' ORDER BY k)) FROM plain p
 TABLE child
 TABLE grandchild
+TABLE seat
 TABLE "Key ""less"
 TABLE indexed
 SELECT tableoid::regclass, * FROM bag

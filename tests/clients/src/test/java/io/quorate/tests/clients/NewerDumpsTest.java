@@ -26,8 +26,8 @@ class NewerDumpsTest {
     private static final String MEMBERSHIPS =
             "SELECT roleid::regrole::text, admin_option, inherit_option, set_option, grantor::regrole, shobj_description(member, 'pg_authid') FROM pg_auth_members WHERE member = 'dump_admin'::regrole ORDER BY 1, 2";
 
-    private static final String NOT_NULLS =
-            "SELECT conrelid::regclass::text, conname, conislocal, obj_description(oid, 'pg_constraint') FROM pg_constraint WHERE contype = 'n' AND conrelid >= 16384 AND convalidated AND NOT connoinherit ORDER BY 1, 2";
+    private static final String CONSTRAINTS =
+            "SELECT conrelid::regclass::text, conname, conislocal, convalidated, conenforced, condeferred, obj_description(oid, 'pg_constraint') FROM pg_constraint WHERE (contype = 'n' OR NOT conenforced OR condeferrable) AND conrelid >= 16384 ORDER BY 1, 2";
     private static final String CATALOGS =
             "SELECT relname, string_agg(attname, ' ' ORDER BY attnum) FROM pg_class c JOIN pg_attribute ON attrelid = c.oid WHERE c.oid < 16384 AND attnum > 0 AND relname <> 'pg_stat_statements' GROUP BY 1";
 
@@ -58,7 +58,7 @@ class NewerDumpsTest {
                 "-c",
                 MEMBERSHIPS,
                 "-c",
-                NOT_NULLS,
+                CONSTRAINTS,
                 "-c",
                 "\\dp public.*",
                 "-c",

@@ -59,10 +59,8 @@ public record ConstraintFallbacks(DdlSession session) {
     }
 
     private boolean needsCheck(Constraint.NotNullOn written) {
-        return written.notValid()
-                || written.noInherit()
-                        && !(storesStates()
-                                && session.changes().known().has(Difference.NAMED_NOT_NULL));
+        return (written.notValid() || written.noInherit())
+                && !(storesStates() && session.changes().known().has(Difference.NAMED_NOT_NULL));
     }
 
     private void noteName(Constraint.NotNullOn written) {

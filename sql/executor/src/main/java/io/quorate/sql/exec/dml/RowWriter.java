@@ -152,20 +152,17 @@ final class RowWriter implements TableWriter {
         if (table.partitioning() != null) {
             check(row, true);
         }
-        for (int i = 0; i < row.length; i++) {
-            ColumnDescriptor column = table.columns().get(i);
-            if (row[i] == null && column.notNull()) {
-                throw new QuorateException(
-                                ErrorCode.NOT_NULL_VIOLATION,
-                                "null value in column \""
-                                        + column.name()
-                                        + "\" of relation \""
-                                        + table.name()
-                                        + "\" violates not-null constraint")
-                        .withDetail(failingRow(row))
-                        .withObject(
-                                ErrorObject.ofColumn(table.schema(), table.name(), column.name()));
-            }
+        ColumnDescriptor column = table.violatedNotNull(row);
+        if (column != null) {
+            throw new QuorateException(
+                            ErrorCode.NOT_NULL_VIOLATION,
+                            "null value in column \""
+                                    + column.name()
+                                    + "\" of relation \""
+                                    + table.name()
+                                    + "\" violates not-null constraint")
+                    .withDetail(failingRow(row))
+                    .withObject(ErrorObject.ofColumn(table.schema(), table.name(), column.name()));
         }
         checkConstraints(row);
     }
