@@ -19,6 +19,7 @@ public enum Prerequisite {
     PYTHON,
     DJANGO,
     RUBY,
+    PGBOUNCER,
     PGTAP,
     PG_ACTIVITY,
     NODE,

@@ -55,6 +55,8 @@ public final class SqlClient implements AutoCloseable {
             throws SQLException {
         properties.setProperty("ApplicationName", APPLICATION);
         properties.putIfAbsent("tcpKeepAlive", "true");
+        // Otherwise the driver itself would send a SET after the login.
+        properties.putIfAbsent("assumeMinServerVersion", "15");
         // The server, not the driver, divides a text into statements.
         properties.setProperty(
                 "preferQueryMode",
@@ -62,6 +64,7 @@ public final class SqlClient implements AutoCloseable {
         SqlClient client =
                 new SqlClient(DriverManager.getConnection(url, properties), lockWaitMillis > 0);
         try {
+            PoolerCheck.requireOwnSession(client.connection, url, properties);
             client.execute("SET lock_timeout = " + lockWaitMillis + "; " + SETTINGS);
             if (client.hasLease) {
                 client.execute(LockLease.OF_SESSION);
