@@ -39,7 +39,7 @@ final class Definitions {
     Dump requireEqual() throws SQLException, IOException, InterruptedException {
         move.out().accept("Comparing the roles and the schemas");
         SchemaComparison schemas = new SchemaComparison(move);
-        RoleComparison.run(move, this::report);
+        RoleComparison.run(move, acceptsSchemaChange, this::report);
         schemas.run(acceptsSchemaChange).forEach(this::report);
         requireNoDifference();
         return schemas.source();
@@ -54,7 +54,7 @@ final class Definitions {
     }
 
     void requireEqualRoles() throws SQLException {
-        RoleComparison.run(move, this::report);
+        RoleComparison.run(move, acceptsSchemaChange, this::report);
         requireNoDifference();
     }
 

@@ -76,7 +76,11 @@ final class RoleComparison {
         return Baseline.of(values);
     }
 
-    static void run(Move move, Consumer<Difference> differences) throws SQLException {
+    /// Reports each difference that `start` has not recorded.
+    ///
+    /// @param toleratesRevoke whether a membership that only the target has is tolerable
+    static void run(Move move, boolean toleratesRevoke, Consumer<Difference> differences)
+            throws SQLException {
         RoleComparison roles = new RoleComparison(move.from(), move.to());
         String database = move.target().database();
         String recorded = DatabaseSetting.ROLES.read(move.to(), database);
@@ -87,9 +91,15 @@ final class RoleComparison {
                         new Difference(
                                 each.role,
                                 roles.describe(each),
-                                copied == null || roles.isTolerable(each, copied)));
+                                copied == null
+                                        || roles.isTolerable(each, copied)
+                                        || (toleratesRevoke && roles.isRevoked(each))));
             }
         }
+    }
+
+    private boolean isRevoked(Property property) {
+        return property.name.startsWith("its membership in ") && !source.containsKey(property);
     }
 
     private boolean isTolerable(Property property, Baseline copied) {

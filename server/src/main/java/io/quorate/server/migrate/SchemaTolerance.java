@@ -2,6 +2,7 @@ package io.quorate.server.migrate;
 
 import io.quorate.server.migrate.side.Baseline;
 import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.Revocations;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -10,7 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Finds the differences between schemas that are [tolerable][Difference#isTolerable]: what the operator has added or rewritten in
-/// the target, and statements that affect no result. A change of the source that the target has not followed is not among them.
+/// the target, and statements that affect no result. A change of the source that the target has not followed is not among them,
+/// except for a REVOKE, by which operators shut the application out.
 ///
 /// @param copied has the statements that the target had after `start`
 record SchemaTolerance(Baseline copied, boolean isSourceChanged, boolean skipsRefused) {
@@ -34,6 +36,9 @@ record SchemaTolerance(Baseline copied, boolean isSourceChanged, boolean skipsRe
     /// @param extra those that only the target has
     Set<String> among(Set<String> missing, Set<String> extra) {
         Set<String> tolerable = new HashSet<>();
+        if (isSourceChanged) {
+            tolerable.addAll(Revocations.among(missing, extra));
+        }
         Map<String, String> byHead = new HashMap<>();
         for (String statement : extra) {
             byHead.put(headOf(statement), statement);

@@ -209,6 +209,38 @@ final class VerifyTest {
     }
 
     @Test
+    void aRevokeThatShutsTheApplicationOutCausesWarnings() throws Exception {
+        create(
+                "shut_out",
+                """
+                CREATE ROLE writers; CREATE USER "web TO app" IN ROLE writers; CREATE TABLE a (id serial PRIMARY KEY);
+                CREATE TABLE b (id int PRIMARY KEY, n int); CREATE TABLE owned (id int PRIMARY KEY); ALTER TABLE owned OWNER TO writers;
+                GRANT ALL ON a, a_id_seq TO "web TO app", writers; GRANT SELECT, INSERT, UPDATE (n) ON b TO "web TO app";
+                CREATE FUNCTION f(int) RETURNS int RETURN 1; ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO writers
+                """);
+        migration().start();
+        write(
+                """
+                REVOKE INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public FROM "web TO app", writers; REVOKE writers FROM "web TO app";
+                REVOKE ALL ON a, a_id_seq FROM writers; REVOKE ALL ON SCHEMA public FROM PUBLIC; REVOKE ALL ON FUNCTION f FROM PUBLIC;
+                REVOKE CONNECT ON DATABASE shut_out FROM PUBLIC; ALTER DEFAULT PRIVILEGES REVOKE INSERT ON TABLES FROM writers;
+                GRANT TRUNCATE ON b TO "web TO app"
+                """);
+        assertThatThrownBy(() -> migration().finish(false)).hasMessageContaining("public.a,");
+        assertThatThrownBy(() -> migration().finish(true))
+                .as("the target lacks a new privilege")
+                .hasMessageContaining("differ: public.b\n");
+        write("REVOKE TRUNCATE ON b FROM \"web TO app\"");
+        consent = new Consent(false, false, Set.of("public.owned"), Set.of());
+        migration().finish(true);
+        assertThat(printed)
+                .contains("WARNING: public.a", "WARNING: web TO app", "Accepted public.owned");
+        Sql.execute(
+                to,
+                "SET ROLE \"web TO app\"; INSERT INTO a DEFAULT VALUES; INSERT INTO owned VALUES (f(1))");
+    }
+
+    @Test
     void afterVerifyEachDifferenceNeedsConsentEachTime() throws Exception {
         create("strict", "CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1)");
         migration().start();
