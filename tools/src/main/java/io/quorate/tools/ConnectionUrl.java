@@ -2,16 +2,21 @@ package io.quorate.tools;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.Driver;
+import org.postgresql.ssl.DefaultJavaSSLFactory;
 
 /// The address of a server as the commands take it: `postgresql://user:password@host:port,host:port/database?x=y`, as
 /// psql does, or `jdbc:postgresql://…`. Messages never show the password.
@@ -24,6 +29,9 @@ public record ConnectionUrl(
         List<String> hosts, String user, String database, Map<String, String> options) {
     /// Of the first superuser and the first database.
     public static final String DEFAULT_NAME = "quorate";
+
+    /// The option in which [#completed] keeps an `sslmode=require` that it has made stricter.
+    public static final String GIVEN_SSL_MODE = "givenSslMode";
 
     private static final Pattern URL =
             Pattern.compile(
@@ -91,7 +99,24 @@ public record ConnectionUrl(
         }
         url = with(url, "sslmode", environment.get("PGSSLMODE"));
         url = with(url, "sslrootcert", environment.get("PGSSLROOTCERT"));
-        return with(url, "channelBinding", environment.get("PGCHANNELBINDING"));
+        return withVerification(with(url, "channelBinding", environment.get("PGCHANNELBINDING")));
+    }
+
+    /// Makes the driver verify the server where `sslrootcert` makes libpq do so. The driver takes the
+    /// last value of a repeated option.
+    private static String withVerification(String url) {
+        Properties options =
+                Objects.requireNonNullElseGet(Driver.parseURL(url, null), Properties::new);
+        String mode = options.getProperty("sslmode", "prefer");
+        String roots = options.getProperty("sslrootcert", "");
+        if (roots.equals("system") && !mode.equalsIgnoreCase("disable")) {
+            return with(url, "sslfactory", DefaultJavaSSLFactory.class.getName())
+                    + "&sslmode=verify-full";
+        }
+        if (mode.equalsIgnoreCase("require") && !roots.isEmpty() && Files.exists(Path.of(roots))) {
+            return with(url, GIVEN_SSL_MODE, "require") + "&sslmode=verify-ca";
+        }
+        return url;
     }
 
     /// A JDBC URL as messages and logs may show it.

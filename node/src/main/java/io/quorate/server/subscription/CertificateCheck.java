@@ -46,14 +46,15 @@ public final class CertificateCheck implements HostnameVerifier {
     }
 
     /// Returns the [properties][DriverOptions#properties] of a connection, with this check if its options need it.
-    public static Properties driverProperties(ConnectionString target) {
+    public static Properties driverProperties(ConnectionString given) {
+        ConnectionString target = RootCertificates.resolve(given, System.getenv());
         Map<String, String> options = target.options();
         String mode = options.getOrDefault("sslmode", "prefer");
         if (hasRevocationLists(options)
                 && !(mode.startsWith("verify-") && options.containsKey("sslrootcert"))) {
             throw new QuorateException(
                     ErrorCode.CONNECTION_FAILURE,
-                    "sslcrl and sslcrldir need sslrootcert, and the sslmode verify-ca or verify-full");
+                    "sslcrl and sslcrldir need sslrootcert, and the sslmode require, verify-ca or verify-full");
         }
         Properties properties = DriverOptions.properties(target);
         if (hasRevocationLists(options)

@@ -1,5 +1,6 @@
 package io.quorate.server.migrate.side;
 
+import io.quorate.server.subscription.RootCertificates;
 import io.quorate.sql.internal.replication.ConnectionString;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +31,8 @@ public record DumpPrograms(@Nullable Path directory) {
 
     Dump run(String program, ConnectionString server, List<String> arguments)
             throws IOException, InterruptedException {
-        Map<String, String> options = new TreeMap<>(server.options());
+        Map<String, String> options =
+                new TreeMap<>(RootCertificates.resolve(server, System.getenv()).options());
         String settings = options.getOrDefault("options", "");
         options.remove("options");
         options.put("application_name", SqlClient.APPLICATION);
@@ -69,10 +71,13 @@ public record DumpPrograms(@Nullable Path directory) {
             }
             return Dump.parse(new String(script.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException failure) {
-            throw new IOException(
-                    "%s\n%s must be at least as new as the source; --pg-bin names its directory."
-                            .formatted(failure.getMessage(), program),
-                    failure);
+            String message = String.valueOf(failure.getMessage());
+            String advice =
+                    message.contains("unsupported startup parameter")
+                            ? "The address leads to a connection pooler. " + PoolerCheck.ADVICE
+                            : program
+                                    + " must be at least as new as the source; --pg-bin names its directory.";
+            throw new IOException(message + "\n" + advice, failure);
         } finally {
             Files.delete(service);
             Files.delete(errors);

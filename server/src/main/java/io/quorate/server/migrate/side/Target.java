@@ -2,6 +2,7 @@ package io.quorate.server.migrate.side;
 
 import io.quorate.sql.internal.replication.ConnectionString;
 import io.quorate.sql.internal.replication.DriverOptions;
+import io.quorate.tools.ConnectionUrl;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -43,7 +44,7 @@ public final class Target {
 
     /// Opens a replication connection to the new database.
     public SqlClient connectToReplicate() throws SQLException {
-        return connect(database, Map.of("replication", "database", "assumeMinServerVersion", "15"));
+        return connect(database, Map.of("replication", "database"));
     }
 
     /// A database on all nodes, as libpq addresses it.
@@ -53,6 +54,10 @@ public final class Target {
         if (nodes.getFirst().getProperty("ssl", "false").matches("(?i)true|")) {
             options.putIfAbsent("sslmode", "verify-full");
         }
+        // libpq applies its own rule, by the files of the machine on which it runs.
+        options.computeIfPresent(
+                "sslmode",
+                (_, mode) -> nodes.getFirst().getProperty(ConnectionUrl.GIVEN_SSL_MODE, mode));
         options.put(
                 "host",
                 nodes.stream()

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.migrate.side.Source;
+import io.quorate.server.migrate.side.Target;
 import io.quorate.server.security.CertificateAuthority;
+import io.quorate.server.subscription.RootCertificates;
 import io.quorate.sql.internal.replication.ConnectionString;
 import io.quorate.testing.LongTier;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
+import io.quorate.tools.ConnectionUrl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +20,7 @@ import java.security.PrivateKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.CRLReason;
 import org.bouncycastle.cert.X509CertificateHolder;
@@ -101,8 +105,49 @@ final class ConnectionOptionsTest {
         assertRefused(anyName + revocationList(true).getParent(), UNVERIFIED);
         assertRefused(anyName + files, UNVERIFIED);
         assertRefused("host=other.test", UNVERIFIED);
-        assertRefused("sslmode=require sslcrl=" + revocationList(false), "verify-ca");
+        assertRefused("sslmode=require sslcrl=" + revocationList(true), UNVERIFIED);
+        assertRefused("sslmode=prefer sslcrl=" + revocationList(false), "verify-ca");
         assertRefused("require_auth=md5", "uthentication");
+    }
+
+    @Test
+    void rootCertificatesAreCheckedWithoutAVerifyingMode(@TempDir Path other) throws Exception {
+        CertificateAuthority.create(other.resolve("ca"), Instant.now())
+                .issue(other, List.of("shop.test"), Instant.now(), Duration.ofDays(1));
+        for (String options :
+                List.of(
+                        "sslmode=require sslrootcert=" + other.resolve("ca.crt"),
+                        "sslrootcert=system",
+                        "sslmode=require sslrootcert=system",
+                        "sslmode=verify-full sslrootcert=system")) {
+            Source source = server.database("postgres", ConnectionString.parse(options).options());
+            assertThatThrownBy(() -> source.connect().close(), "%s", options)
+                    .hasMessageContaining("PKIX");
+            assertThatThrownBy(source::schema).hasMessageContaining("certificate verify failed");
+            assertThatThrownBy(() ->
+                            Sql.execute(
+                                    node.url("quorate"),
+                                    "CREATE SUBSCRIPTION refused CONNECTION $$%s$$ PUBLICATION p"
+                                            .formatted(source.address().withPasswords())))
+                    .hasMessageContaining("PKIX");
+            assertThatThrownBy(() -> Sql.execute(commandUrl(options), "SELECT 1"))
+                    .hasMessageContaining("PKIX");
+        }
+        source("sslmode=require host=other.test").connect().close();
+        source("sslmode=require sslrootcert=" + other.resolve("absent")).connect().close();
+        String trusting = commandUrl("sslmode=require sslrootcert=" + files.resolve("ca.crt"));
+        assertThat(Sql.longs(trusting, "TABLE t")).containsExactly(1L);
+        assertThat(new Target(List.of(trusting), "d").address("d").options())
+                .containsEntry("sslmode", "require");
+    }
+
+    @Test
+    void theSystemsAuthoritiesVouchOnlyForTheRightName() throws Exception {
+        Source trusted = trustedBySystem("shop.test");
+        trusted.connect().close();
+        assertThat(trusted.schema().statements()).isNotEmpty();
+        assertThatThrownBy(() -> trustedBySystem("other.test").connect().close())
+                .hasMessageContaining(UNVERIFIED);
     }
 
     @Test
@@ -122,6 +167,21 @@ final class ConnectionOptionsTest {
                 .anyMatch(each -> each.contains("CREATE TABLE public.t"));
         assertThatThrownBy(() -> source(options + "wrong").schema())
                 .hasMessageContaining("private key");
+    }
+
+    private String commandUrl(String options) {
+        return ConnectionUrl.completed(
+                server.url("postgres") + "&" + options.replace(' ', '&'), Map.of());
+    }
+
+    private Source trustedBySystem(String host) {
+        ConnectionString given =
+                ConnectionString.parse("sslrootcert=system hostaddr=127.0.0.1 host=" + host);
+        return server.database(
+                "postgres",
+                RootCertificates.resolve(
+                                given, Map.of("SSL_CERT_FILE", files.resolve("ca.crt").toString()))
+                        .options());
     }
 
     private void assertRefused(String options, String reason) {
