@@ -14,7 +14,7 @@ public final class Revocations {
     private static final Pattern STATEMENT =
             Pattern.compile(
                     ("(?<defaults>ALTER DEFAULT PRIVILEGES FOR ROLE %1$s (?:IN SCHEMA %1$s )?)?(?<verb>GRANT|REVOKE) "
-                                    + "(?<rights>(?:(?! ON )(?:%1$s|.))++) ON (?<object>.+) (?:TO|FROM) (?<role>%1$s)(?<option> WITH GRANT OPTION)?")
+                                    + "(?<rights>(?:(?! ON )(?:%1$s|.))++) ON (?<object>.+) (?:TO|FROM) (?<role>PUBLIC|%1$s)(?<option> WITH GRANT OPTION)?")
                             .formatted(Dump.NAME));
 
     /// A privilege, with its column if it has one.
