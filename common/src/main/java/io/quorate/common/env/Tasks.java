@@ -57,6 +57,16 @@ public interface Tasks {
     /// does so for many milliseconds calls this now and then, or others wait as long.
     void letOthersRun();
 
+    /// Makes room on the stack for a deep recursion. A virtual thread that gives up its carrier moves
+    /// its frames to the heap, from where they come back only as its calls return. The stack of a
+    /// platform thread stays as it is.
+    @SuppressWarnings("ThreadPriorityCheck") // The yield is not a hint for the scheduler.
+    default void spillStack() {
+        if (Thread.currentThread().isVirtual()) {
+            Thread.yield();
+        }
+    }
+
     /// For who waits for what is likely to come within microseconds, and would sleep for longer than that: looks
     /// for it, while nobody else does, at most for `nanos`. Whether it came is to be seen afterwards.
     void lookOut(BooleanSupplier hasCome, long nanos);

@@ -200,7 +200,13 @@ final class SessionParts implements AutoCloseable {
                         statements.planner()::constraintsOf);
         bodies =
                 new SessionBodies(
-                        session, runner, statements.planner(), memory, workspaces, cursors);
+                        session,
+                        runner,
+                        statements.planner(),
+                        memory,
+                        workspaces,
+                        cursors,
+                        services.env().tasks());
     }
 
     private static SessionTransaction newTransactions(

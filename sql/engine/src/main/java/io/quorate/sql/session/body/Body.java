@@ -3,6 +3,7 @@ package io.quorate.sql.session.body;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.common.memory.MemoryAccount.Reservation;
@@ -104,6 +105,7 @@ final class Body implements BodyRunner {
     private final int depth;
     private final StatementMemory memory;
     private final long callerBytes;
+    private final long stackBytes;
     private final List<TableDescriptor> callerTables;
     private final List<LoopRows> loops = new ArrayList<>(0);
 
@@ -131,7 +133,13 @@ final class Body implements BodyRunner {
 
     private record CastKey(SqlType source, TypeName target) {}
 
-    Body(SessionBodies bodies, @Nullable Body parent, StatementContext caller, Kind kind) {
+    Body(
+            SessionBodies bodies,
+            @Nullable Body parent,
+            StatementContext caller,
+            Kind kind,
+            long stackBytes) {
+        this.stackBytes = stackBytes;
         this.bodies = bodies;
         this.parent = parent;
         this.caller = caller;
@@ -826,7 +834,8 @@ final class Body implements BodyRunner {
         try {
             work.run();
             return null;
-        } catch (QuorateException error) {
+        } catch (QuorateException | StackOverflowError failure) {
+            QuorateException error = InternalErrors.ofStatement(failure);
             if (!BodyRules.mayHandle(error, session.transactions()) || !isHandled.test(error)) {
                 throw error;
             }
@@ -893,6 +902,7 @@ final class Body implements BodyRunner {
         } finally {
             StatementMemory.unpin(parsedBytes);
             memory.resume(callerBytes);
+            StatementMemory.unpin(stackBytes);
             bodies.resume(parent);
             runner.setChangedTables(callerTables);
             if (resumeCaller != null) {

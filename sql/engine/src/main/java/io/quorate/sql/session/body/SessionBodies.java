@@ -3,8 +3,7 @@ package io.quorate.sql.session.body;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
+import io.quorate.common.env.Tasks;
 import io.quorate.common.error.Restart;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Schema;
@@ -27,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The routine calls of one session, and what they share.
 public final class SessionBodies implements Bodies {
-    /// This many fit the launcher's stack of 8 MiB. On a smaller one, an overflow ends in the same error.
-    static final int DEPTH_MAX = 1_000;
 
     /// A delegate runs on a thread with a smaller stack.
     private static final int DELEGATE_DEPTH_MAX = 16;
@@ -39,6 +36,7 @@ public final class SessionBodies implements Bodies {
     private final SessionMemory memory;
     private final Workspaces workspaces;
     private final BodyCache cache;
+    private final CallStack stack;
     private final BodyCursors cursors;
     private final Cursors sessionCursors;
 
@@ -71,7 +69,9 @@ public final class SessionBodies implements Bodies {
             StatementPlanner planner,
             SessionMemory memory,
             Workspaces workspaces,
-            Cursors sessionCursors) {
+            Cursors sessionCursors,
+            Tasks tasks) {
+        stack = new CallStack(tasks);
         this.session = session;
         this.runner = runner;
         this.planner = planner;
@@ -138,17 +138,14 @@ public final class SessionBodies implements Bodies {
     }
 
     private Body enter(StatementContext caller, Body.Kind kind) {
-        if (innermost != null && innermost.depth() >= DEPTH_MAX) {
-            throw new QuorateException(
-                            ErrorCode.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
-                    .withDetail("Calls of routines can be nested " + DEPTH_MAX + " deep.");
-        }
+
         if (allowed == Allowed.NOTHING
                 || (innermost != null && innermost.depth() >= DELEGATE_DEPTH_MAX)) {
             session.transactions().starter().requireGateway();
         }
         Cancellation.step();
-        Body body = new Body(this, innermost, caller, kind);
+        long stackBytes = stack.enter(innermost == null ? 1 : innermost.depth() + 1);
+        Body body = new Body(this, innermost, caller, kind, stackBytes);
         resume(body);
         return body;
     }
