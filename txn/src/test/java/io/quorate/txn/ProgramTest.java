@@ -3,6 +3,9 @@ package io.quorate.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.memory.MemoryAccount;
+import io.quorate.common.memory.MemoryPool;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RegionRequest;
@@ -59,7 +62,15 @@ class ProgramTest {
                                             ? Fate.ANSWER_LOST
                                             : Fate.ANSWERED,
                     TxnFaults.NONE);
-            cluster.on(2, () -> compare(cluster, cluster.world().random("test")));
+            // The scans have room for 0, 1 or 8 full requests.
+            long roomBytes = List.of(1L << 20, 4L << 20, 25L << 20).get(Math.floorMod(seed, 3));
+            MemoryPool pool = new MemoryPool("client memory", 3 * roomBytes, null);
+            StatementMemory memory = new StatementMemory(new MemoryAccount(pool));
+            cluster.on(
+                    2, () -> memory.call(() -> compare(cluster, cluster.world().random("test"))));
+            assertThat(memory.call(() -> StatementMemory.pages().tryReserve(roomBytes)))
+                    .as("all memory has come back")
+                    .isTrue();
         }
     }
 

@@ -18,6 +18,10 @@ public final class MemoryAccount implements AutoCloseable {
         this.pool = pool;
     }
 
+    MemoryPool pool() {
+        return pool;
+    }
+
     /// The limit of its pool.
     public long bytesMax() {
         return pool.bytesMax();

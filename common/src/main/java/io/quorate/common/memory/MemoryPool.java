@@ -17,6 +17,9 @@ public final class MemoryPool {
     private final AtomicLong heldBytes = new AtomicLong();
     private final AtomicLong cachedBytes = new AtomicLong();
 
+    /// The [reserved][PageMemory] bytes of replies that are on their way.
+    private final AtomicLong expectedBytes = new AtomicLong();
+
     /// @param name of the limit, as errors and the manual call it
     public MemoryPool(String name, long bytesMax, @Nullable MemoryPool parent) {
         this.name = name;
@@ -66,6 +69,19 @@ public final class MemoryPool {
 
     public void release(long bytes) {
         force(-bytes);
+    }
+
+    /// Adds to the expected bytes, unless those and the held bytes would exceed a threshold.
+    boolean tryExpect(long bytes, long thresholdBytes) {
+        if (expectedBytes.addAndGet(bytes) + heldBytes.get() <= thresholdBytes) {
+            return true;
+        }
+        endExpecting(bytes);
+        return false;
+    }
+
+    void endExpecting(long bytes) {
+        expectedBytes.addAndGet(-bytes);
     }
 
     private @Nullable MemoryPool takeOrFindFull(long bytes, long consumerBytes) {

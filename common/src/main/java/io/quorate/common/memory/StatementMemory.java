@@ -24,6 +24,7 @@ public final class StatementMemory {
     private final Reservation syntax;
     private final Reservation plan;
     private final Reservation peak;
+    private final PageMemory pages;
     private long pinnedBytes;
 
     /// The large arguments of open calls. Each is pinned once, however many calls pass it on.
@@ -33,6 +34,12 @@ public final class StatementMemory {
     private long innerPeakBytes;
 
     public StatementMemory(MemoryAccount account) {
+        this(account, null);
+    }
+
+    /// @param sessionState takes over the charge of a cursor that stays open
+    public StatementMemory(MemoryAccount account, @Nullable MemoryAccount sessionState) {
+        pages = new PageMemory(account.pool(), sessionState == null ? null : sessionState.pool());
         syntax = account.open("the statement");
         plan = account.open("the statement's plan");
         peak = account.open("a row or value");
@@ -85,6 +92,11 @@ public final class StatementMemory {
     public void resume(long suspendedBytes) {
         innerPeakBytes = pinnedBytes;
         pinnedBytes -= suspendedBytes;
+    }
+
+    /// Returns the room for the pages of the running statement's scans.
+    public static PageMemory pages() {
+        return CURRENT.isBound() ? CURRENT.get().pages : PageMemory.UNLIMITED;
     }
 
     public static void addToSyntax(long bytes) {

@@ -74,6 +74,15 @@ public final class CachedRange {
         return key == null ? rows() : keys.countBefore(key);
     }
 
+    /// Returns the front of a part of the range, with at most `rowsMax` cached rows.
+    public KeyRange front(KeyRange part, int rowsMax) {
+        if (rowsMax >= rows()) {
+            return part;
+        }
+        int end = rowsBefore(part.start()) + rowsMax;
+        return end < rowsBefore(part.end()) ? new KeyRange(part.start(), keys.get(end)) : part;
+    }
+
     /// The stale keys in a part of the range, ascending. They include all writes in a snapshot that was taken before the entry
     /// was looked up.
     public List<ByteSlice> staleKeys(KeyRange part) {

@@ -45,6 +45,11 @@ final class PackedKeys {
                 + (offsets == null ? 0 : (long) Integer.BYTES * offsets.length);
     }
 
+    ByteSlice get(int position) {
+        return prefix.concat(
+                ByteSlice.wrap(suffixes).slice(0, start(position + 1)).slice(start(position)));
+    }
+
     /// How many of the keys are smaller than this one.
     int countBefore(ByteSlice key) {
         if (!key.startsWith(prefix)) {

@@ -94,6 +94,7 @@ final class FillingScan {
         int keys = 0;
         int newerKeys = 0;
         long bytes = 0;
+        long bytesMax = Math.min(ENTRY_BYTES_MAX, keysMax * ProgramFeed.BYTES_PER_KEY);
         do {
             key = following;
             ByteSlice value = scan.visit(key);
@@ -118,7 +119,7 @@ final class FillingScan {
                 isInTime = hasTime.getAsBoolean();
             }
             following = scan.nextKeyIn(range);
-        } while (keys < keysMax && bytes < ENTRY_BYTES_MAX && wantsMore && following != null);
+        } while (keys < keysMax && bytes < bytesMax && wantsMore && following != null);
         if (keys < KEYS_PER_PAUSE && bytes >= ENTRY_BYTES_MAX) {
             isInTime = hasTime.getAsBoolean();
         }

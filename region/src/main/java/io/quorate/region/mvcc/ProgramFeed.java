@@ -87,7 +87,7 @@ public final class ProgramFeed {
             KeyRange part;
             Fed fed;
             if (next != null && next.range().contains(at)) {
-                part = next.range().intersect(rest);
+                part = next.front(next.range().intersect(rest), keysMax);
                 fed = recall(next, part);
                 if (fed == null) {
                     fed =
@@ -107,6 +107,10 @@ public final class ProgramFeed {
                                 null);
             }
             work += fed.work();
+            if (keysMax < FillingScan.ENTRY_KEYS_MAX && next != null && next.range().contains(at)) {
+                // A small request limits the size of its result, so cached rows count in full.
+                work += next.rowsBefore(part.end()) - next.rowsBefore(at);
+            }
             if (fed.blocking() != null || fed.resumeAt() != null) {
                 return new Fed(fed.blocking(), fed.resumeAt(), work);
             }

@@ -57,6 +57,11 @@ public final class ValueBudget {
         return kept;
     }
 
+    /// Returns the useful size of a reply: a larger one would be dropped, and end the request.
+    public int replyBytes(int replyBytesMax) {
+        return stopsWhenExceeded && bytesMax < replyBytesMax ? (int) bytesMax + 1 : replyBytesMax;
+    }
+
     /// All that was counted, dropped values too.
     public long bytes() {
         return bytes.get();

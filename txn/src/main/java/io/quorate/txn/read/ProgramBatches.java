@@ -8,6 +8,7 @@ import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.InternalErrors;
+import io.quorate.common.memory.PageMemory;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.trace.TraceLevel;
 import io.quorate.region.api.KeyRange;
@@ -31,16 +32,22 @@ import org.jspecify.annotations.Nullable;
 /// The first two batches are small and fetched by the caller itself: mostly there is no more, or no more is
 /// wanted. The rest is cut into parts, of which some are worked on at once, each by a thread that runs
 /// ahead of the reader as far as [ScanWidth] allows.
+///
+/// Each request reserves [its memory][PageMemory] first. While there is no room, no part runs ahead,
+/// and the caller fetches narrow batches itself.
 public final class ProgramBatches implements ProgramCursor {
     private static final int FIRST_KEYS = 1_024;
     private static final int SECOND_KEYS = 4_096;
 
     /// What a region does for one request. It takes some ten milliseconds, longer where a program computes
     /// much for each row.
-    private static final int KEYS_MAX = 32_768;
+    static final int KEYS_MAX = 32_768;
 
     /// The same where one result for all of a region is wanted: some tenths of a second.
     private static final int BRIEF_KEYS_MAX = 1 << 20;
+
+    /// The heap that a request takes: its rows at the region, and then its encoded and decoded result.
+    static final long REQUEST_BYTES = 3 << 20;
 
     private static final int PARTS = 8;
 
@@ -48,6 +55,8 @@ public final class ProgramBatches implements ProgramCursor {
 
     private final Env env;
     private final SnapshotReader reader;
+    private final PageMemory memory = StatementMemory.pages();
+    private final NarrowRuns narrow;
     private volatile Program program;
 
     /// Ends what is under way.
@@ -94,6 +103,7 @@ public final class ProgramBatches implements ProgramCursor {
     public ProgramBatches(Env env, SnapshotReader reader, List<KeyRange> ranges, Program program) {
         this.env = env;
         this.reader = reader;
+        narrow = new NarrowRuns(reader, memory);
         width = new ScanWidth(env.tasks().processors());
         this.program = program;
         this.ranges = new ArrayDeque<>(ranges);
@@ -114,6 +124,8 @@ public final class ProgramBatches implements ProgramCursor {
         }
         while (true) {
             Promise<Boolean> awaited;
+            Part first;
+            KeyRange unstarted;
             lock.lock();
             try {
                 if (!parts.isEmpty() && isDone(parts.getFirst())) {
@@ -124,19 +136,23 @@ public final class ProgramBatches implements ProgramCursor {
                 if (parts.isEmpty()) {
                     return null;
                 }
-                Piece batch = take(parts.getFirst());
+                first = parts.getFirst();
+                Piece batch = take(first);
                 if (batch != null) {
-                    // The parts that run ahead hold batches like it.
-                    StatementMemory.need((width.parts() + 1L) * batch.result().length());
+                    StatementMemory.need(2L * batch.result().length());
                     // The part has room again, and reads on while the caller uses this batch.
                     startParts();
                     return batch;
                 }
-                parts.getFirst().isAwaited = true;
+                first.isAwaited = first.isRunning;
+                unstarted = first.isRunning ? null : first.rest;
                 news = new Promise<>();
                 awaited = news;
             } finally {
                 lock.unlock();
+            }
+            if (unstarted != null) {
+                return fetchNarrow(first, unstarted);
             }
             if (awaited.await(env, WAIT_NANOS) == null) {
                 Cancellation.check();
@@ -165,8 +181,8 @@ public final class ProgramBatches implements ProgramCursor {
         if (range == null) {
             return null;
         }
-        SnapshotReader.Run run = reader.run(range, program.code(), keysMax);
-        StatementMemory.need(2L * run.result().length());
+        SnapshotReader.Run run =
+                memory.tryReserve(REQUEST_BYTES) ? runReserved(range, keysMax) : runNarrow(range);
         if (run.rest() != null) {
             ranges.addFirst(run.rest());
         }
@@ -176,6 +192,35 @@ public final class ProgramBatches implements ProgramCursor {
         } finally {
             lock.unlock();
         }
+    }
+
+    private Piece fetchNarrow(Part part, KeyRange range) {
+        SnapshotReader.Run run = runNarrow(range);
+        lock.lock();
+        try {
+            part.rest = run.rest();
+            return noted(range, run);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Runs a request on the caller's thread, and replaces its reservation by the size of its result.
+    private SnapshotReader.Run runReserved(KeyRange range, int keysMax) {
+        try {
+            return counted(reader.run(range, program.code(), keysMax));
+        } finally {
+            memory.release(REQUEST_BYTES);
+        }
+    }
+
+    private SnapshotReader.Run runNarrow(KeyRange range) {
+        return counted(narrow.run(range, program.code()));
+    }
+
+    private static SnapshotReader.Run counted(SnapshotReader.Run run) {
+        StatementMemory.need(2L * run.result().length());
+        return run;
     }
 
     /// Makes parts of what is left, each within one region.
@@ -232,6 +277,9 @@ public final class ProgramBatches implements ProgramCursor {
             }
             boolean hasRoom = part.readyBytes < width.aheadBytes();
             if (!part.isRunning && part.rest != null && part.failure == null && hasRoom) {
+                if (!memory.tryReserve(REQUEST_BYTES)) {
+                    return;
+                }
                 part.isRunning = true;
                 Trace fork = Trace.current().fork();
                 part.trace = fork;
@@ -241,11 +289,12 @@ public final class ProgramBatches implements ProgramCursor {
         }
     }
 
-    private static @Nullable Piece take(Part part) {
+    private @Nullable Piece take(Part part) {
         Piece batch = part.ready.pollFirst();
         if (batch != null) {
             part.trace.join();
             part.readyBytes -= batch.result().length();
+            memory.addBuffered(-batch.result().length());
             return batch;
         }
         switch (part.failure) {
@@ -258,7 +307,7 @@ public final class ProgramBatches implements ProgramCursor {
         }
     }
 
-    /// Works on a part until it is done or enough waits for the reader.
+    /// Works on a part until it is done or enough waits for the reader. Its first request is reserved.
     private void work(Part part) {
         KeyRange range = part.rest;
         int keysMax = program.isBrief() ? BRIEF_KEYS_MAX : KEYS_MAX;
@@ -270,6 +319,7 @@ public final class ProgramBatches implements ProgramCursor {
                 range = finished(part, range, run);
             }
         } catch (RuntimeException | Error failure) {
+            memory.release(REQUEST_BYTES);
             lock.lock();
             try {
                 part.failure = failure;
@@ -289,11 +339,16 @@ public final class ProgramBatches implements ProgramCursor {
             Piece batch = noted(range, run);
             part.ready.addLast(batch);
             part.readyBytes += batch.result().length();
+            if (!closing.isCancelled()) {
+                memory.addBuffered(batch.result().length());
+            }
+            memory.release(REQUEST_BYTES);
             part.rest = run.rest();
             boolean goesOn =
                     run.rest() != null
                             && !closing.isCancelled()
-                            && (part.isAwaited || part.readyBytes < width.aheadBytes());
+                            && (part.isAwaited || part.readyBytes < width.aheadBytes())
+                            && memory.tryReserve(REQUEST_BYTES);
             part.isAwaited = false;
             part.isRunning = goesOn;
             news.complete(true);
@@ -328,6 +383,7 @@ public final class ProgramBatches implements ProgramCursor {
         lock.lock();
         try {
             closing.cancel("no more rows are wanted");
+            parts.forEach(part -> memory.addBuffered(-part.readyBytes));
             parts.clear();
             ranges.clear();
         } finally {

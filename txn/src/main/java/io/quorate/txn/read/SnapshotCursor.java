@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Promise;
+import io.quorate.common.memory.PageMemory;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
@@ -123,26 +124,53 @@ public final class SnapshotCursor implements RowCursor {
             if (rest == null) {
                 return null;
             }
-            SnapshotReader.Page fetched =
-                    ahead == null
-                            ? reader.page(rest, reverse, nextPageRows())
-                            : Cancellation.await(ahead).page();
-            page = fetched.rows();
-            countPage();
-            rest = fetched.rest();
-            pageAt = 0;
-            boolean isSatisfied = wantedRows > 0 && wantedRows <= page.size();
-            wantedRows = Math.max(0, wantedRows - page.size());
-            ahead =
-                    rest != null && pageRows == PAGE_ROWS_MAX && !isSatisfied
-                            ? reader.pageAhead(rest, reverse, nextPageRows())
-                            : null;
-            // A page that a region's border cut short says nothing about the demand.
-            if (page.size() == pageRows || pageRows >= FIRST_PAGE_ROWS) {
-                pageRows = Math.min(PAGE_ROWS_MAX, pageRows * 2);
+            PageMemory memory = StatementMemory.pages();
+            long bytes = PageMemory.bytesFor(nextPageRows(), 2L * SnapshotReader.PAGE_BYTES_MAX);
+            boolean hasRoom = memory.tryReserve(bytes);
+            try {
+                turnPage(rest, hasRoom);
+            } finally {
+                if (hasRoom) {
+                    memory.release(bytes);
+                }
             }
         }
         return page.get(pageAt);
+    }
+
+    /// Fetches and counts the next page.
+    ///
+    /// @param hasRoom whether a full page is reserved, and a second one to read ahead
+    private void turnPage(KeyRange range, boolean hasRoom) {
+        SnapshotReader.Page fetched =
+                ahead == null
+                        ? reader.page(
+                                range,
+                                reverse,
+                                nextPageRows(),
+                                hasRoom ? SnapshotReader.PAGE_BYTES_MAX : PageMemory.NARROW_BYTES)
+                        : Cancellation.await(ahead).page();
+        page = fetched.rows();
+        rest = fetched.rest();
+        pageAt = 0;
+        ahead = null;
+        long bytes = pageBytes();
+        StatementMemory.need(2 * bytes);
+        boolean isSatisfied = wantedRows > 0 && wantedRows <= page.size();
+        wantedRows = Math.max(0, wantedRows - page.size());
+        if (hasRoom && rest != null && pageRows == PAGE_ROWS_MAX && !isSatisfied) {
+            // The next page is counted by its limit, which allows for rows of twice the width.
+            long likelyBytes =
+                    page.isEmpty() ? Long.MAX_VALUE : 2 * bytes * PAGE_ROWS_MAX / page.size();
+            int aheadBytes =
+                    Math.clamp(likelyBytes, PageMemory.NARROW_BYTES, SnapshotReader.PAGE_BYTES_MAX);
+            StatementMemory.need(bytes + aheadBytes);
+            ahead = reader.pageAhead(rest, reverse, nextPageRows(), aheadBytes);
+        }
+        // A page that a region's border cut short says nothing about the demand.
+        if (page.size() == pageRows || pageRows >= FIRST_PAGE_ROWS) {
+            pageRows = Math.min(PAGE_ROWS_MAX, pageRows * 2);
+        }
     }
 
     private int nextPageRows() {
@@ -162,12 +190,11 @@ public final class SnapshotCursor implements RowCursor {
         return row;
     }
 
-    /// Counts the page, and the one that is read ahead.
-    private void countPage() {
+    private long pageBytes() {
         long bytes = 0;
         for (KeyValue row : page) {
             bytes += row.key().length() + row.value().length();
         }
-        StatementMemory.need(2 * bytes);
+        return bytes;
     }
 }

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 /// A lock on the way belongs to a transaction that may have committed before the snapshot: its primary
 /// tells. One that goes on is pushed past the snapshot, once; from then on its locks are passed over.
 public final class SnapshotReader {
-    private static final int PAGE_BYTES_MAX = 1 << 20;
+    static final int PAGE_BYTES_MAX = 1 << 20;
 
     /// Keys that are read at once; more are read in parts, side by side.
     private static final int PART_KEYS_MAX = 256;
@@ -443,10 +443,15 @@ public final class SnapshotReader {
 
     /// Rows from the front of a range (backwards: from its end), up to `limit`.
     public Page page(KeyRange range, boolean reverse, int limit) {
+        return page(range, reverse, limit, PAGE_BYTES_MAX);
+    }
+
+    /// Reads a page that exceeds `bytesMax` by at most one row.
+    Page page(KeyRange range, boolean reverse, int limit, int bytesMax) {
         Check.that(limit > 0, "a page has at least one row");
         IndexCopy copy = copyOf(List.of(range));
         if (copy != null) {
-            Page page = copy.page(range, reverse, limit, PAGE_BYTES_MAX);
+            Page page = copy.page(range, reverse, limit, bytesMax);
             countRows(page.rows());
             recordScan(range, page.rest(), reverse);
             return page;
@@ -465,7 +470,7 @@ public final class SnapshotReader {
                                             part,
                                             reverse,
                                             limit,
-                                            PAGE_BYTES_MAX,
+                                            bytesMax,
                                             read,
                                             metLocks.passedOver(),
                                             metLocks.committed()),
@@ -495,7 +500,7 @@ public final class SnapshotReader {
     }
 
     /// As [#page], on a thread of its own. If nobody waits for it, it ends by itself.
-    Promise<Fetched> pageAhead(KeyRange range, boolean reverse, int limit) {
+    Promise<Fetched> pageAhead(KeyRange range, boolean reverse, int limit, int bytesMax) {
         Promise<Fetched> fetched = new Promise<>();
         Trace fork = Trace.current().fork();
         Runnable fetching =
@@ -503,7 +508,7 @@ public final class SnapshotReader {
                     Page page = null;
                     QuorateException failure = null;
                     try {
-                        page = fork.call(() -> page(range, reverse, limit));
+                        page = fork.call(() -> page(range, reverse, limit, bytesMax));
                     } catch (RuntimeException | Error thrown) {
                         failure = InternalErrors.ofStatement(thrown);
                     } finally {
@@ -601,7 +606,10 @@ public final class SnapshotReader {
                 return null;
             }
             List<ByteSlice> open = found.isEmpty() ? keys : keys.subList(found.size(), keys.size());
-            int bytesMax = open.size() == 1 ? Integer.MAX_VALUE : PAGE_BYTES_MAX;
+            int bytesMax =
+                    open.size() == 1 || budget == null
+                            ? Integer.MAX_VALUE
+                            : budget.replyBytes(PAGE_BYTES_MAX);
             Timestamp read = snapshot.get();
             MetLocks metLocks = learned;
             Answer answer =

@@ -41,7 +41,7 @@ public final class SessionMemory implements AutoCloseable {
         running = new MemoryAccount(heap.clients());
         state = new MemoryAccount(heap.newSessionState());
         plans = new MemoryAccount(heap.preparedPlans());
-        statement = new StatementMemory(running);
+        statement = new StatementMemory(running, state);
     }
 
     /// For the running statement and transaction.

@@ -3,6 +3,7 @@ package io.quorate.sql.exec.join;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.algebra.Exprs;
@@ -251,13 +252,29 @@ public final class LookupJoinOperator implements Operator {
     }
 
     private void fill() {
-        List<@Nullable Object[]> batch = new ArrayList<>();
         int rowsMax = node.access().isPoint() ? points : batchesRanges ? ranges : 1;
         if (wantedRows > 0 && !hasDropped) {
             rowsMax = Math.min(rowsMax, wantedRows);
         }
         points = Math.min(BATCH_ROWS, 2 * points);
-        for (long bytes = 0; batch.size() < rowsMax && bytes < BATCH_BYTES_MAX; ) {
+        int rows = rowsMax;
+        List<@Nullable Object[]> batch =
+                StatementMemory.pages()
+                        .read(rows, BATCH_BYTES_MAX, bytesMax -> takeLeft(rows, bytesMax));
+        if (node.access().isPoint()) {
+            joinByPoints(batch);
+        } else if (batch.size() > 1) {
+            joinByRanges(batch);
+        } else {
+            stream(batch);
+            ranges = Math.max(ranges, 2);
+        }
+    }
+
+    private List<@Nullable Object[]> takeLeft(int rowsMax, long bytesMax) {
+        List<@Nullable Object[]> batch = new ArrayList<>();
+        long bytes = 0;
+        while (batch.size() < rowsMax && bytes < bytesMax) {
             @Nullable Object[] row = left.next();
             if (row == null) {
                 leftDone = true;
@@ -271,14 +288,8 @@ public final class LookupJoinOperator implements Operator {
             batch.add(row);
             bytes += ValueSize.ofRow(row);
         }
-        if (node.access().isPoint()) {
-            joinByPoints(batch);
-        } else if (batch.size() > 1) {
-            joinByRanges(batch);
-        } else {
-            stream(batch);
-            ranges = Math.max(ranges, 2);
-        }
+        StatementMemory.need(bytes);
+        return batch;
     }
 
     /// Leaves the rows to the reader, one at a time.
@@ -359,10 +370,14 @@ public final class LookupJoinOperator implements Operator {
     /// The entries that the join needs of each range; null where they are too many.
     private List<@Nullable List<KeyValue>> entriesOf(List<KeyRange> unread) {
         boolean needsOne = testsExistence() && node.filter() == null && node.residual() == null;
+        int rows = needsOne ? 1 : RANGE_ROWS;
         List<List<KeyValue>> found =
-                frame.context()
-                        .statement()
-                        .scan(unread, needsOne ? 1 : RANGE_ROWS, KeyReader.BATCH_BYTES_MAX);
+                StatementMemory.pages()
+                        .<@Nullable List<List<KeyValue>>>read(
+                                rows * unread.size(),
+                                KeyReader.BATCH_BYTES_MAX,
+                                bytesMax ->
+                                        frame.context().statement().scan(unread, rows, bytesMax));
         return found == null
                 ? Collections.nCopies(unread.size(), null)
                 : found.stream()

@@ -2,6 +2,7 @@ package io.quorate.sql.exec.scan;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.Collections;
@@ -45,7 +46,10 @@ public final class KeyReader {
         while (position < keys.size()) {
             Cancellation.step();
             if (position == batchEnd) {
-                fill();
+                batch = List.of();
+                int count = Math.min(batchKeys, keys.size() - position);
+                batch = StatementMemory.pages().read(count, BATCH_BYTES_MAX, this::nextBatch);
+                batchEnd = position + batch.size();
             }
             ByteSlice value = batch.get(position - (batchEnd - batch.size()));
             ByteSlice key = keys.get(position++);
@@ -56,19 +60,16 @@ public final class KeyReader {
         return null;
     }
 
-    private void fill() {
-        batch = List.of();
+    private List<@Nullable ByteSlice> nextBatch(long bytesMax) {
         while (true) {
             int count = Math.min(batchKeys, keys.size() - position);
             List<@Nullable ByteSlice> values =
-                    tryRead(statement, keys.subList(position, position + count));
+                    tryRead(statement, keys.subList(position, position + count), bytesMax);
             if (values != null) {
-                batch = values;
-                batchEnd = position + count;
-                if (count == batchKeys && bytesOf(values) < BATCH_BYTES_MAX / 2) {
+                if (count == batchKeys && bytesOf(values) < bytesMax / 2) {
                     batchKeys = Math.min(BATCH_KEYS_MAX, 2 * batchKeys);
                 }
-                return;
+                return values;
             }
             batchKeys = Math.max(1, count / 8);
         }
@@ -77,8 +78,19 @@ public final class KeyReader {
     /// The value of each key, or null. No list if there are several, and their values are too large for one batch.
     public static @Nullable List<@Nullable ByteSlice> tryRead(
             StatementAccess statement, List<ByteSlice> keys) {
+        return StatementMemory.pages()
+                .<@Nullable List<@Nullable ByteSlice>>read(
+                        keys.size(),
+                        BATCH_BYTES_MAX,
+                        bytesMax -> tryRead(statement, keys, bytesMax));
+    }
+
+    private static @Nullable List<@Nullable ByteSlice> tryRead(
+            StatementAccess statement, List<ByteSlice> keys, long bytesMax) {
         if (keys.size() > 1) {
-            return statement.get(keys, BATCH_BYTES_MAX);
+            List<@Nullable ByteSlice> values = statement.get(keys, bytesMax);
+            StatementMemory.need(values == null ? 0 : bytesOf(values));
+            return values;
         }
         return keys.isEmpty()
                 ? List.of()

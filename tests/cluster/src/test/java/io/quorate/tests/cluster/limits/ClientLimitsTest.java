@@ -85,6 +85,71 @@ final class ClientLimitsTest {
         Await.until("idle connections hold little", () -> heldBytes() < count * (256L << 10));
     }
 
+    /// The queries are a pushed-down scan, a plain one, a search by an index, and an aggregate.
+    @Test
+    void hundredsOfCursorsStayOpen() throws IOException {
+        ok(
+                bystander.query(
+                        """
+                        CREATE TABLE doc (id int PRIMARY KEY, n int, body text); CREATE INDEX ON doc (n);
+                        INSERT INTO doc SELECT i, -i, repeat(md5(i::text), 62) || 'a' FROM generate_series(1, 3000) i; ANALYZE doc
+                        """));
+        for (int i = 0; i < 300; i++) {
+            connect();
+        }
+        int moved = Tier.size(200, 1_500);
+        String cursor =
+                "DECLARE c NO SCROLL CURSOR FOR SELECT * FROM doc %s; MOVE "
+                        + moved
+                        + " c; FETCH c";
+        assertAllAnswer(cursor.formatted("WHERE body LIKE '%a%'"), moved + 1);
+        assertAllAnswer(cursor.formatted("ORDER BY id DESC"), 3_000 - moved);
+        assertAllAnswer(
+                "SET LOCAL enable_seqscan = off; " + cursor.formatted("WHERE n < 0 ORDER BY n"),
+                3_000 - moved);
+        if (Tier.isLong()) {
+            assertAllAnswer("SELECT count(*) FROM doc WHERE body LIKE '%a%'", 3_000);
+        }
+    }
+
+    /// Runs statements on all connections at once, and ends no transaction before the last answer.
+    private void assertAllAnswer(String sql, int expected) throws IOException {
+        for (RawClient client : clients) {
+            client.send('Q', "BEGIN; " + sql + "\0");
+            client.flush();
+        }
+        for (RawClient client : clients) {
+            assertThat(client.answer()).as(sql).isEqualTo(Integer.toString(expected));
+        }
+        othersGoOn();
+        for (RawClient client : clients) {
+            ok(client.query("ROLLBACK"));
+        }
+    }
+
+    @Test
+    void callsNestExactlyToTheirLimit() throws IOException {
+        RawClient client = connect();
+        for (String call :
+                List.of(
+                        "RETURN 1 + depth(n - 1);",
+                        "RETURN (SELECT 1 + depth(n - 1));",
+                        "FOR n IN SELECT max(d) FROM depth(n - 1) d GROUP BY d ORDER BY 1 LOOP RETURN n + 1; END LOOP;")) {
+            ok(
+                    client.query(
+                            "CREATE OR REPLACE FUNCTION depth(n int) RETURNS int LANGUAGE plpgsql AS 'BEGIN IF n = 1 THEN RETURN 1; END IF; "
+                                    + call
+                                    + " END'"));
+            assertThat(client.query("SELECT depth(1000)")).as(call).isEqualTo("1000");
+            assertThat(client.query("SELECT depth(1001)"))
+                    .startsWith("54001")
+                    .contains("1000 deep");
+            ok(
+                    client.query(
+                            "DO 'BEGIN PERFORM depth(0); RAISE data_exception; EXCEPTION WHEN statement_too_complex THEN END'"));
+        }
+    }
+
     @Test
     void pipelineWaitsForItsReader() throws Exception {
         RawClient client = connect();
