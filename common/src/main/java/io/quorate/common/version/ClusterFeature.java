@@ -40,6 +40,7 @@ public enum ClusterFeature {
     CONSTRAINT_STATES(6, "a NOT ENFORCED constraint, or a NOT NULL with NOT VALID or NO INHERIT"),
     COMPUTED_DATA(6, "a record of the built-ins that computed a table's data"),
     INDEX_RECORDS(6, "an index that records what it holds for each row"),
+    HISTORY_ERASURE(6, "erasing history"),
     ;
 
     private final int since;

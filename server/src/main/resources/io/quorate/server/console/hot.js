@@ -5,6 +5,7 @@ import {periodPage} from './period.js';
 const HOT_WAITS_MIN = 20;
 const LONG_WAIT_MILLIS = 500;
 const HEAT_MAP_STEPS_MIN = 12;
+const HIDDEN_KEY = 'You may not read this key.';
 
 const tableName = row => [
   row.schema_name === 'public' ? row.table_name : [row.schema_name, row.table_name].filter(Boolean).join('.'),
@@ -17,7 +18,7 @@ function keysTable(keys) {
     key.waits + key.conflicts >= HOT_WAITS_MIN && badge('bad', 'hot row: many transactions want it'), ' ',
     key.waits < HOT_WAITS_MIN && key.longest_wait_ms >= LONG_WAIT_MILLIS && badge('warn', 'lock held for long'));
   return table([
-    {title: 'Key', kind: 'fill', cell: ({key}) => h('code', {title: key}, key)},
+    {title: 'Key', kind: 'fill', cell: row => h('code', {title: row.key ?? HIDDEN_KEY}, row.key ?? `${row.table_name}/…`)},
     {title: 'Schema', cell: key => [key.schema_name, ' ', h('span.note', key.database)]},
     {title: 'Pattern', cell: pattern},
     {title: 'Waits', kind: 'number', cell: key => count(key.waits)},
@@ -39,6 +40,11 @@ function tablesTable(rows) {
   ], rows);
 }
 
+function rangeName({table_name, key_range, first_key, last_key}) {
+  if (first_key == null || last_key == null) return `${table_name}, range ${key_range}`;
+  return first_key === last_key ? first_key : `${first_key} … ${last_key}`;
+}
+
 // A row for each range of keys, and a column for each step since the first request.
 function heatMap({since, until, step}, ranges) {
   const rows = ranges.toSorted((a, b) => a.key_range - b.key_range)
@@ -52,7 +58,7 @@ function heatMap({since, until, step}, ranges) {
   });
   return h('div.heat',
     rows.map(row => {
-      const keys = row.first_key === row.last_key ? row.first_key : `${row.first_key} … ${row.last_key}`;
+      const keys = rangeName(row);
       return [
         h('code', {title: `${keys} in ${row.database}.${row.schema_name}.${row.table_name}`}, keys),
         h('div.cells', times.map(time => cell(time, row.cells.get(time)))),

@@ -8,14 +8,16 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Divides the keys that were sampled in a period into ranges, which are the same for all its steps.
 final class HeatMap {
     private final NavigableMap<ByteSlice, Range> byFirstKey = new TreeMap<>();
 
-    private record Range(long number, Place first, Place last) {}
+    private record Range(
+            long number, Place place, @Nullable String firstKey, @Nullable String lastKey) {}
 
-    HeatMap(List<Step> steps) {
+    HeatMap(List<Step> steps, VisibleKeys visible) {
         Map<ByteSlice, Entry> keys = new HashMap<>();
         for (Step step : steps) {
             step.entries().forEach(sample -> keys.merge(sample.key(), sample, Entry::plus));
@@ -26,7 +28,8 @@ final class HeatMap {
                     new Range(
                             byFirstKey.size() + 1L,
                             Place.of(range.getFirst()),
-                            Place.of(range.getLast())));
+                            visible.textOf(range.getFirst()),
+                            visible.textOf(range.getLast())));
         }
     }
 
@@ -45,7 +48,7 @@ final class HeatMap {
                 Check.present(byFirstKey.floorEntry(cell.key()), "each key is in a range")
                         .getValue();
         row.add(range.number());
-        range.first().addNamesTo(row);
-        row.add(range.first().key(), range.last().key(), cell.weight());
+        range.place().addNamesTo(row);
+        row.add(range.firstKey(), range.lastKey(), cell.weight());
     }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /// A node's history on disk: one file for each hour, which is rewritten with longer steps as it ages. For one thread.
 ///
@@ -65,6 +66,30 @@ final class HistoryFiles {
                     file.read(query, steps);
                 }
             }
+        }
+    }
+
+    /// Changes every stored step, durably. It holds one step in memory at a time, and drops damaged ones.
+    void replaceSteps(UnaryOperator<Step> change) throws IOException {
+        appendedHour = -1;
+        List<Long> hours = hours();
+        for (long hour : hours) {
+            disk.delete(REWRITTEN);
+            try (StepFile file = open(pathOf(hour));
+                    StepFile rewritten = open(REWRITTEN)) {
+                long position = 0;
+                for (StepFile.Header header : file.headers()) {
+                    Step step = file.stepOf(header);
+                    if (step != null) {
+                        position = rewritten.write(List.of(change.apply(step)), position);
+                    }
+                }
+                rewritten.file().sync();
+            }
+            disk.rename(REWRITTEN, pathOf(hour));
+        }
+        if (!hours.isEmpty()) {
+            disk.syncDirectory(DIRECTORY);
         }
     }
 

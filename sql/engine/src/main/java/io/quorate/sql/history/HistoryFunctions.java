@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// @param warnings takes a message for each node whose history is missing
 public record HistoryFunctions(
         Env env, List<NodeId> nodes, Principal reader, Consumer<String> warnings) {
+    public static final String ERASE = "quorate_erase_history";
+
     private static final Map<String, Series> SERIES =
             Map.of(
                     "quorate_metric_history", Series.METRICS,
@@ -67,15 +69,52 @@ public record HistoryFunctions(
                             HistoryColumns.SLOW_STATEMENTS,
                             (entry, row) -> SlowSeries.fill(entry, row, reader));
             case TABLES -> rows(steps, HistoryColumns.TABLES, TableSeries::fill);
-            case CONTENTION -> rows(steps, HistoryColumns.CONTENTION, KeySeries::fillContention);
+            case CONTENTION -> {
+                VisibleKeys keys = new VisibleKeys(reader);
+                yield rows(
+                        steps,
+                        HistoryColumns.CONTENTION,
+                        (entry, row) -> KeySeries.fillContention(entry, row, keys));
+            }
             case KEY_RANGES -> {
-                HeatMap map = new HeatMap(steps);
+                HeatMap map = new HeatMap(steps, new VisibleKeys(reader));
                 yield rows(
                         steps.stream().map(map::cellsOf).toList(),
                         HistoryColumns.KEY_RANGES,
                         map::fill);
             }
         };
+    }
+
+    /// Erases the history of a table on all nodes, and throws unless each confirms that.
+    ///
+    /// @param arguments the table's oid, or the names of a database, a schema and a table
+    public void erase(@Nullable Object[] arguments) {
+        ClusterFeature.HISTORY_ERASURE.require(env);
+        Erasure erasure =
+                arguments[0] instanceof Long oid
+                        ? Erasure.ofTable(oid, reader)
+                        : Erasure.ofName(
+                                new Erasure.Name(
+                                        String.valueOf(arguments[0]),
+                                        String.valueOf(arguments[1]),
+                                        String.valueOf(arguments[2])),
+                                reader);
+        Map<NodeId, Boolean> replies =
+                new Broadcast<>(env, Erasure.SERVICE, Erasure.TIMEOUT_NANOS).ask(nodes, erasure);
+        Cancellation.check();
+        List<String> missing =
+                nodes.stream()
+                        .filter(node -> !replies.getOrDefault(node, false))
+                        .map(node -> "node " + node.value())
+                        .toList();
+        if (!missing.isEmpty()) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "the history was not erased on " + String.join(", ", missing))
+                    .withHint(
+                            "Repeat the call when all nodes are running and can write to their disks.");
+        }
     }
 
     private HistoryQuery queryOf(Series series, @Nullable Object[] arguments) {

@@ -15,7 +15,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// asked for. A statement therefore pays nothing unless it waits, is slow or fails.
 public final class HistoryRecorder implements NodeHistory {
     private static final long SECOND_NANOS = 1_000_000_000L;
+
+    /// Regions report their sampled keys a second or so after the requests.
+    private static final int LATE_SAMPLE_SECONDS = 10;
 
     private final Env env;
     private final Supplier<@Nullable Catalog> catalogs;
@@ -50,6 +55,9 @@ public final class HistoryRecorder implements NodeHistory {
     private long runningSinceMillis;
     private Entry runningSecond;
     private long endedSeconds;
+
+    /// The erasures that also apply to late samples, each with its last second.
+    private final Map<Erasure, Long> recentErasures = new LinkedHashMap<>();
 
     /// The metrics of the latest seconds, newest first.
     private final Deque<Entry> seconds = new ArrayDeque<>();
@@ -87,6 +95,7 @@ public final class HistoryRecorder implements NodeHistory {
                 run -> tallyOf(Series.SLOW_STATEMENTS).add(SlowSeries.entryOf(run)));
         monitor.onWait(this::countWait);
         env.network().serve(HistoryQuery.SERVICE, (_, query) -> answer(query));
+        env.network().serve(Erasure.SERVICE, (_, erasure) -> erase(erasure));
         sampler = new Periodic(env, "history").start(this::nanosToNextSecond, this::endSecond);
     }
 
@@ -181,6 +190,26 @@ public final class HistoryRecorder implements NodeHistory {
                 deadline);
     }
 
+    private boolean erase(Erasure erasure) {
+        monitor.records().eraseKeys(erasure::covers);
+        return Boolean.TRUE.equals(eraseSteps(erasure).await(env, Erasure.TIMEOUT_NANOS));
+    }
+
+    /// Erases from the running step and the stored ones. No step ends meanwhile, so none is missed.
+    private synchronized Promise<Boolean> eraseSteps(Erasure erasure) {
+        collect();
+        for (Series series : Series.values()) {
+            eraseRunning(series, erasure);
+        }
+        recentErasures.put(erasure, endedSeconds + LATE_SAMPLE_SECONDS);
+        return store.erase(erasure);
+    }
+
+    private void eraseRunning(Series series, Erasure erasure) {
+        Tally tally = tallyOf(series);
+        erasure.applyTo(series, tally.take()).forEach(tally::add);
+    }
+
     private void collect() {
         collectMetrics();
         Catalog catalog = catalogs.get();
@@ -191,6 +220,8 @@ public final class HistoryRecorder implements NodeHistory {
                 TableSeries.record(count, catalog, tallyOf(Series.TABLES));
             }
             keys.moveTo(tallyOf(Series.KEY_RANGES), tallyOf(Series.CONTENTION), catalog);
+            recentErasures.keySet().forEach(erasure -> eraseRunning(Series.KEY_RANGES, erasure));
+            recentErasures.values().removeIf(lastSecond -> lastSecond < endedSeconds);
         }
     }
 

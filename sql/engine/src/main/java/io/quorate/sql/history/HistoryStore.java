@@ -68,6 +68,14 @@ final class HistoryStore {
         return reply;
     }
 
+    /// Erases from the steps appended so far, and replies whether that succeeded. No reply comes if too
+    /// many reads are queued.
+    Promise<Boolean> erase(Erasure erasure) {
+        Promise<Boolean> reply = new Promise<>();
+        submit(queuedReads, () -> reply.complete(tryErase(erasure)));
+        return reply;
+    }
+
     /// Waits for the appends so far.
     void close() {
         queue.post(() -> isClosed = true);
@@ -110,6 +118,21 @@ final class HistoryStore {
                 log.warn("history is not saved reason=\"{}\"", unwritable.toString());
             }
             isFailing = true;
+        }
+    }
+
+    private boolean tryErase(Erasure erasure) {
+        for (int left = unwritten.size(); left > 0; left--) {
+            List<Step> kept = takeOldest().stream().map(erasure::applyTo).toList();
+            unwritten.addLast(kept);
+            unwrittenBytes += bytesOf(kept);
+        }
+        try {
+            files.replaceSteps(erasure::applyTo);
+            return true;
+        } catch (IOException unwritable) {
+            log.warn("history is not erased reason=\"{}\"", unwritable.toString());
+            return false;
         }
     }
 

@@ -61,10 +61,10 @@ final class KeySeries implements KeyObserver {
         }
     }
 
-    static void fillContention(Entry entry, HistoryRow row) {
+    static void fillContention(Entry entry, HistoryRow row, VisibleKeys keys) {
         Place place = Place.of(entry);
         place.addNamesTo(row);
-        row.add(place.key(), entry.sum(1));
+        row.add(keys.textOf(entry), entry.sum(1));
         row.addMicros(entry.sum(2), entry.peak());
         row.add(entry.sum(3));
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 record Place(String database, String schema, String table, @Nullable String index, String key) {
     private static final Codec<Place> CODEC = Codecs.of(Place.class);
 
-    /// Gives an entry its place as its detail, and the table's owner as its own. A key that the table's policies may hide
+    /// Gives an entry its place as its detail, and the table's owner as its own. The entry of a key that the table's policies may hide
     /// from that owner is left to the roles that read all statistics.
     static Entry describe(
             Entry entry,

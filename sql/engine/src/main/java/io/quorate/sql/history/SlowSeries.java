@@ -10,6 +10,7 @@ import io.quorate.sql.monitor.StatementKey;
 import io.quorate.sql.system.trace.SlowStatementViews;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Turns slow and failed runs into one entry for each statement and SQLSTATE, so that a flood of one cannot displace the others. The
@@ -54,6 +55,13 @@ final class SlowSeries {
                 run.traceId(),
                 run.waits().stream().max(Comparator.comparingLong(LockWait::nanos)).stream()
                         .toList());
+    }
+
+    /// Returns the entry with a changed run.
+    static Entry map(Entry entry, UnaryOperator<SlowStatement> change) {
+        SlowStatement run = change.apply(Codecs.decode(DETAIL, entry.detail()));
+        return new Entry(
+                entry.key(), entry.owner(), Codecs.encode(DETAIL, run), entry.peak(), entry.sums());
     }
 
     static void fill(Entry entry, HistoryRow row, Principal reader) {

@@ -48,17 +48,26 @@ record StepFile(Disk.DiskFile file) implements Closeable {
         for (Header header : headers()) {
             if (header.series() == query.series().ordinal()
                     && query.overlaps(header.startMillis(), header.millis())) {
-                ByteSlice entries = entriesOf(header);
-                if (entries != null) {
-                    steps.accept(
-                            new Step(
-                                    query.series(),
-                                    header.startMillis(),
-                                    header.millis(),
-                                    Codecs.decode(ENTRIES, entries)));
+                Step step = stepOf(header);
+                if (step != null) {
+                    steps.accept(step);
                 }
             }
         }
+    }
+
+    /// Reads a step. Returns null if it is damaged, or of a series that this release does not know.
+    @Nullable Step stepOf(Header header) throws IOException {
+        ByteSlice entries = entriesOf(header);
+        List<Series> known = List.of(Series.values());
+        if (entries == null || header.series() >= known.size()) {
+            return null;
+        }
+        return new Step(
+                known.get(header.series()),
+                header.startMillis(),
+                header.millis(),
+                Codecs.decode(ENTRIES, entries));
     }
 
     /// Cuts off what follows the last intact step, and returns the new size.

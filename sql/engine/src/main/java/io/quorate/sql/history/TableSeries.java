@@ -54,6 +54,10 @@ final class TableSeries {
         return Entry.of(Codecs.encode(OID, oid), 0).withSums(sums);
     }
 
+    static long oidOf(Entry entry) {
+        return Codecs.decode(OID, entry.key());
+    }
+
     static void fill(Entry entry, HistoryRow row) {
         Place.of(entry).addNamesTo(row);
         for (int i = 1; i < SUMS; i++) {

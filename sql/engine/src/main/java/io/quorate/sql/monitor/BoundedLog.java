@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 
 /// The newest records, up to a number and a total size. For any thread.
 final class BoundedLog<T> {
@@ -26,6 +27,13 @@ final class BoundedLog<T> {
             size -= sizeOf.applyAsLong(records.removeLast());
         }
         records.addFirst(newest);
+    }
+
+    synchronized void replaceAll(UnaryOperator<T> change) {
+        List<T> oldestFirst = all().reversed();
+        records.clear();
+        size = 0;
+        oldestFirst.forEach(each -> add(change.apply(each)));
     }
 
     /// Newest first.

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ public final class StatementRecords {
     private final Supplier<Stream<SlowStatement>> allStatements;
     private final Supplier<Stream<ErrorCount>> allErrors;
     private final Supplier<Stream<TransactionTrace>> allTraces;
+    private final Runnable awaitPending;
 
     /// How often a statement has failed with one SQLSTATE.
     ///
@@ -82,6 +84,7 @@ public final class StatementRecords {
 
     /// @param awaitPending waits briefly for the records whose lock holders are being looked up
     StatementRecords(Env env, Supplier<List<NodeId>> nodes, Runnable awaitPending) {
+        this.awaitPending = awaitPending;
         allErrors = new NodeLists<>(env, nodes, ERRORS, CALL_NANOS, _ -> ownErrors()).shared(true);
         allStatements =
                 new NodeLists<>(
@@ -130,6 +133,14 @@ public final class StatementRecords {
                 .get()
                 .sorted(Comparator.comparingLong(TransactionTrace::startMillis).reversed())
                 .toList();
+    }
+
+    /// Removes the keys of some lock waits from this node's records.
+    public void eraseKeys(BiPredicate<Origin, LockWait> isErased) {
+        awaitPending.run();
+        slow.replaceAll(run -> run.withoutKeys(isErased));
+        failed.replaceAll(run -> run.withoutKeys(isErased));
+        traces.replaceAll(trace -> trace.withoutKeys(isErased));
     }
 
     void add(SlowStatement statement, boolean isSlow) {

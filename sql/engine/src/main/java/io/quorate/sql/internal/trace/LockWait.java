@@ -24,4 +24,9 @@ public record LockWait(
     /// @param statements those that may have taken the lock
     /// @param nanos how long it had lasted when it ended, or when it was looked up
     public record Holder(Origin origin, String statements, long nanos) {}
+
+    LockWait withoutKey() {
+        return new LockWait(
+                kind, relationOid, relation, "", nanos, queueLength, holderProcessId, holder);
+    }
 }

@@ -4,6 +4,7 @@ import io.quorate.common.codec.Fixed;
 import io.quorate.common.trace.Breakdown;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a statement that was slow or failed.
@@ -42,6 +43,14 @@ public record SlowStatement(
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
+    }
+
+    /// Returns the run without the keys of some of its waits.
+    public SlowStatement withoutKeys(BiPredicate<Origin, LockWait> isErased) {
+        return withWaits(
+                waits.stream()
+                        .map(wait -> isErased.test(origin, wait) ? wait.withoutKey() : wait)
+                        .toList());
     }
 
     public SlowStatement withWaits(List<LockWait> newWaits) {

@@ -1,7 +1,9 @@
 package io.quorate.sql.internal.trace;
 
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The spans of one transaction, from all nodes.
@@ -43,7 +45,33 @@ public record TransactionTrace(
             long nanos,
             @Nullable LockWait lock,
             @Nullable TraceParent traceParent,
-            @Nullable String sqlState) {}
+            @Nullable String sqlState) {
+        private Entry withoutKeyIf(Predicate<LockWait> isErased) {
+            return lock == null || !isErased.test(lock)
+                    ? this
+                    : new Entry(
+                            id,
+                            parent,
+                            depth,
+                            node,
+                            name,
+                            detail,
+                            startNanos,
+                            nanos,
+                            lock.withoutKey(),
+                            traceParent,
+                            sqlState);
+        }
+    }
+
+    /// Returns the trace without the keys of some of its waits.
+    public TransactionTrace withoutKeys(BiPredicate<Origin, LockWait> isErased) {
+        List<Entry> kept =
+                spans.stream()
+                        .map(span -> span.withoutKeyIf(wait -> isErased.test(origin, wait)))
+                        .toList();
+        return new TransactionTrace(id, startMillis, origin, query, kept, droppedSpans);
+    }
 
     public Entry root() {
         return spans.getFirst();

@@ -383,6 +383,10 @@ record StatementCalls(
         if (function.equals("pg_get_sequence_data") && arguments[0] instanceof Long oid) {
             return functions.sequences().dataOf(schema, oid);
         }
+        if (function.equals(HistoryFunctions.ERASE)) {
+            functions.catalog().history(functions.systemViews().apply(schema)).erase(arguments);
+            return "";
+        }
         if (HistoryFunctions.answers(function)) {
             return functions
                     .catalog()

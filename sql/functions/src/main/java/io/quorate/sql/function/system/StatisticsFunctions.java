@@ -24,6 +24,7 @@ public final class StatisticsFunctions {
                     "pg_stat_get_tuples_inserted",
                     "pg_stat_get_tuples_updated",
                     "quorate_contention_history",
+                    "quorate_erase_history",
                     "quorate_key_range_history",
                     "quorate_metric_history",
                     "quorate_slow_statement_history",

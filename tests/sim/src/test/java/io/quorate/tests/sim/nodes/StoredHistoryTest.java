@@ -18,6 +18,8 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the history functions tell after a problem has ended.
 class StoredHistoryTest {
@@ -28,6 +30,14 @@ class StoredHistoryTest {
     private static final String TABLES = " FROM quorate_table" + ALWAYS;
     private static final String CONTENTION = " FROM quorate_contention" + ALWAYS;
     private static final String RANGES = " FROM quorate_key_range" + ALWAYS;
+
+    private static final List<String> WITH_KEYS =
+            List.of(
+                    CONTENTION,
+                    RANGES,
+                    SLOW,
+                    " FROM quorate_internal.lock_waits ",
+                    " FROM quorate_internal.trace_spans ");
 
     private final Scenario cluster = new Scenario();
 
@@ -178,6 +188,79 @@ class StoredHistoryTest {
     }
 
     @Test
+    void aMonitorSeesOnlyTheKeysThatItMayRead() {
+        Scenario.Connection admin = recordLogins();
+        admin.run("CREATE ROLE agent IN ROLE pg_monitor");
+        Scenario.Connection agent = cluster.connect(3);
+        agent.run("SET SESSION AUTHORIZATION agent");
+        assertThat(showingToken(admin)).isEqualTo(WITH_KEYS);
+        assertThat(showingToken(agent)).isEmpty();
+        assertThat(agent.query("SELECT table_name, key, waits" + CONTENTION))
+                .isEqualTo("login|null|1");
+        assertThat(
+                        agent.query(
+                                "SELECT DISTINCT table_name, first_key"
+                                        + RANGES
+                                        + "WHERE key_range > 0 ORDER BY 1"))
+                .isEqualTo("login|null t|null");
+
+        admin.run("GRANT SELECT (n) ON login TO agent");
+        assertThat(showingToken(agent)).isEmpty();
+        admin.run("REVOKE SELECT (n) ON login FROM agent; GRANT SELECT (token) ON login TO agent");
+        assertThat(showingToken(agent)).containsExactly(CONTENTION, RANGES);
+        admin.run("GRANT SELECT ON login TO agent");
+        assertThat(showingToken(agent)).isEqualTo(WITH_KEYS);
+        admin.run("ALTER TABLE login ENABLE ROW LEVEL SECURITY");
+        assertThat(showingToken(agent)).isEmpty();
+        admin.run(
+                "DROP TABLE login; CREATE TABLE login (token text PRIMARY KEY); ALTER TABLE login OWNER TO agent");
+        assertThat(showingToken(agent)).isEmpty();
+        assertThat(showingToken(admin)).isEqualTo(WITH_KEYS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ALTER TABLE login RENAME TO visit; SELECT quorate_erase_history('visit')",
+                "TRUNCATE login; SELECT quorate_erase_history('login')",
+                "DROP TABLE login; SELECT quorate_erase_history('quorate', 'public', 'login')"
+            })
+    void anErasedTableLeavesNoKeyInMemoryOrOnDisk(String erasure) throws IOException {
+        Scenario.Connection admin = recordLogins();
+        assertThat(stored(2)).contains("s3cret");
+        admin.run("SELECT n FROM login WHERE token = 's3cret'");
+        for (String statement : erasure.split(";", -1)) {
+            admin.run(statement);
+        }
+        assertThat(showingToken(admin)).isEmpty();
+        admin.run("INSERT INTO t VALUES (0)");
+        pass(11);
+        assertThat(stored(1) + stored(2) + stored(3)).doesNotContain("s3cret");
+        assertThat(admin.query("SELECT table_name, inserts" + TABLES + "WHERE inserts > 0"))
+                .isEqualTo("t|101");
+        assertThat(admin.query("SELECT relation, key" + SLOW + "WHERE lock_ms > 2500"))
+                .isEqualTo("login|null");
+    }
+
+    @Test
+    void anErasureNeedsTheOwnerAndEveryNode() {
+        Scenario.Connection client = start();
+        client.run(
+                "CREATE ROLE ann IN ROLE pg_monitor; GRANT ALL ON t TO ann; ALTER TABLE unused OWNER TO ann");
+        client.run("SET SESSION AUTHORIZATION ann");
+        assertThat(client.query("SELECT quorate_erase_history('t')")).contains("42501");
+        assertThat(client.query("SELECT quorate_erase_history('quorate', 'public', 'unused')"))
+                .contains("42501");
+        assertThat(client.query("SELECT quorate_erase_history('t_pkey')")).contains("42P01");
+        client.run("SELECT quorate_erase_history('unused')");
+        cluster.machine(3).kill();
+        pass(10);
+        Promise<String> partial = client.start("SELECT quorate_erase_history('unused')");
+        pass(61);
+        assertThat(cluster.promptly(partial)).contains("55000");
+    }
+
+    @Test
     void recordingNeedsNoMajorityAndSparesTheReserve() throws IOException {
         start();
         cluster.machine(2).kill();
@@ -263,6 +346,38 @@ class StoredHistoryTest {
         client.run("INSERT INTO t SELECT i, i FROM generate_series(1, 100) i");
         client.run("ANALYZE t");
         return client;
+    }
+
+    /// Records a traced wait for the row of a secret token.
+    private Scenario.Connection recordLogins() {
+        Scenario.Connection holder = start();
+        holder.run("CREATE TABLE login (token text PRIMARY KEY, n int)");
+        holder.run("INSERT INTO login VALUES ('s3cret', 0)");
+        String update = "UPDATE login SET n = n + 1 WHERE token = 's3cret'";
+        holder.run("BEGIN; " + update);
+        Scenario.Connection waiter = cluster.connect(2);
+        waiter.run("SET tracing = on");
+        Promise<String> waiting = waiter.start(update);
+        pass(3);
+        holder.run("COMMIT");
+        cluster.promptly(waiting);
+        pass(11);
+        return holder;
+    }
+
+    /// Returns the functions and views that show the token in any column, as text or in hexadecimal.
+    private static List<String> showingToken(Scenario.Connection reader) {
+        List<String> sources = new ArrayList<>(WITH_KEYS);
+        sources.addAll(
+                List.of(
+                        STATEMENTS,
+                        " FROM quorate_internal.slow_statements ",
+                        " FROM quorate_internal.events ",
+                        " FROM pg_stat_statements "));
+        sources.removeIf(source ->
+                reader.query("SELECT count(*)" + source + "r WHERE r::text ~ 's3cret|733363726574'")
+                        .equals("0"));
+        return sources;
     }
 
     private Scenario.Connection record() {
