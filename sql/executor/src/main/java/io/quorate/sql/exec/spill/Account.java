@@ -91,6 +91,11 @@ public final class Account implements AutoCloseable {
         return workspace;
     }
 
+    /// Returns the block size of the next file.
+    int blockBytes() {
+        return files.isEmpty() ? workspace.blockBytes() : workspace.sharedBlockBytes();
+    }
+
     RowFile newFile() {
         return newFile(new RowCodec());
     }

@@ -59,6 +59,11 @@ public final class NodeMemory {
         return (spillable ? spillableBytesMax : fixedBytesMax) / 2;
     }
 
+    /// Returns whether other queries hold most of the memory for rows that can go to disk.
+    boolean isCrowded(long queryBytes) {
+        return spillableBytes.get() - queryBytes > spillableBytesMax / 4 * 3;
+    }
+
     /// Takes the bytes if they are there.
     ///
     /// @param queryBytes what the query holds already

@@ -57,10 +57,10 @@ final class RowFile implements AutoCloseable {
         this.account = account;
         this.codec = codec;
         this.files = account.workspace().files();
-        this.blockBytes = account.workspace().blockBytes();
+        this.blockBytes = account.blockBytes();
         this.path = files.newPath();
         account.take(blockBytes);
-        block = new ByteWriter(blockBytes + HEADER_BYTES);
+        block = new ByteWriter(bufferBytes());
         block.putRaw(new byte[HEADER_BYTES]);
     }
 
@@ -142,13 +142,18 @@ final class RowFile implements AutoCloseable {
         account.wrote(out.length());
         files.wrote(path, out.length());
         noteBlock();
-        if (out.length() > WIDE_BLOCK_BYTES) {
+        if (out.length() > bufferBytes()) {
             // Many files are written at once, and each would keep a buffer for its widest row.
-            out.reset(blockBytes + HEADER_BYTES);
+            out.reset(bufferBytes());
             out.putRaw(new byte[HEADER_BYTES]);
         } else {
             out.truncate(HEADER_BYTES);
         }
+    }
+
+    /// Returns the size of a block with room for its last row, which would otherwise double the buffer.
+    private int bufferBytes() {
+        return HEADER_BYTES + blockBytes + blockBytes / 8;
     }
 
     private void noteBlock() {

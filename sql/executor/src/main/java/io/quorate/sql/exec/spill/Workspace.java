@@ -25,6 +25,10 @@ public final class Workspace implements AutoCloseable {
     private static final int BLOCK_BYTES_MAX = 64 * 1024;
     private static final int MERGE_BYTES_MIN = 1 << 20;
 
+    /// The quota that sizes a step's own part and its file buffers on a crowded node. They are granted
+    /// beyond the node's limit for queries, so they must fit the heap once for each connection.
+    private static final long CROWDED_QUOTA_BYTES = 4 << 20;
+
     private final NodeMemory node;
     private final TemporaryFiles files;
     private final long quotaBytes;
@@ -98,7 +102,7 @@ public final class Workspace implements AutoCloseable {
                 return granted(wanted);
             }
         }
-        if (account.grantedBytes() + bytes <= spillableBytesMax / FLOOR_PARTS) {
+        if (account.grantedBytes() + bytes <= guaranteeBaseBytes() / FLOOR_PARTS) {
             return grant(bytes);
         }
         return 0;
@@ -180,6 +184,17 @@ public final class Workspace implements AutoCloseable {
     /// What is written to and read from files at once.
     int blockBytes() {
         return Math.clamp(spillableBytesMax / BLOCK_PARTS, BLOCK_BYTES_MIN, BLOCK_BYTES_MAX);
+    }
+
+    /// Returns the block size for a step that has several files, each with its buffer.
+    int sharedBlockBytes() {
+        return Math.clamp(guaranteeBaseBytes() / BLOCK_PARTS, BLOCK_BYTES_MIN, BLOCK_BYTES_MAX);
+    }
+
+    private long guaranteeBaseBytes() {
+        return node.isCrowded(spillableBytes)
+                ? Math.min(spillableBytesMax, CROWDED_QUOTA_BYTES)
+                : spillableBytesMax;
     }
 
     /// How many runs may be read at the same time.

@@ -85,7 +85,7 @@ final class ClientLimitsTest {
         Await.until("idle connections hold little", () -> heldBytes() < count * (256L << 10));
     }
 
-    /// The queries are a pushed-down scan, a plain one, a search by an index, and an aggregate.
+    /// The queries are a pushed-down scan, a plain one, a search by an index, a join and an aggregate.
     @Test
     void hundredsOfCursorsStayOpen() throws IOException {
         ok(
@@ -103,11 +103,15 @@ final class ClientLimitsTest {
                         + moved
                         + " c; FETCH c";
         assertAllAnswer(cursor.formatted("WHERE body LIKE '%a%'"), moved + 1);
-        assertAllAnswer(cursor.formatted("ORDER BY id DESC"), 3_000 - moved);
-        assertAllAnswer(
-                "SET LOCAL enable_seqscan = off; " + cursor.formatted("WHERE n < 0 ORDER BY n"),
-                3_000 - moved);
         if (Tier.isLong()) {
+            assertAllAnswer(cursor.formatted("ORDER BY id DESC"), 3_000 - moved);
+            assertAllAnswer(
+                    "SET LOCAL enable_seqscan = off; " + cursor.formatted("WHERE n < 0 ORDER BY n"),
+                    3_000 - moved);
+            assertAllAnswer(
+                    cursor.formatted("a LEFT JOIN doc b ON b.id = 3001 - a.id")
+                            .replace("*", "a.id + b.id, *"),
+                    3_001);
             assertAllAnswer("SELECT count(*) FROM doc WHERE body LIKE '%a%'", 3_000);
         }
     }
