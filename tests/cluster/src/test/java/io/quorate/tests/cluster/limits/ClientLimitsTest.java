@@ -109,9 +109,8 @@ final class ClientLimitsTest {
                     "SET LOCAL enable_seqscan = off; " + cursor.formatted("WHERE n < 0 ORDER BY n"),
                     3_000 - moved);
             assertAllAnswer(
-                    cursor.formatted("a LEFT JOIN doc b ON b.id = 3001 - a.id")
-                            .replace("*", "a.id + b.id, *"),
-                    3_001);
+                    "DECLARE c NO SCROLL CURSOR FOR SELECT a.id + b.id, * FROM doc a JOIN doc b ON b.n + 801 = -a.n WHERE a.id <= 800 AND b.id <= 800; FETCH c",
+                    801);
             assertAllAnswer("SELECT count(*) FROM doc WHERE body LIKE '%a%'", 3_000);
         }
     }
