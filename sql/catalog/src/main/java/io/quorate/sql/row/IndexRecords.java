@@ -60,9 +60,15 @@ public final class IndexRecords {
 
     /// Whether a row has at most one entry, whose key follows from stored columns alone. Such an
     /// entry serves as its own record.
+    ///
+    /// During a build, the writer of a row locks its record even if the index does not hold the row.
+    /// Rows outside a unique index share keys, and would wait for each other. So a unique entry
+    /// serves only in a finished index that has no records.
     public static boolean isEntryItsRecord(TableDescriptor table, IndexDescriptor index) {
         return switch (index.method()) {
-            case BTREE -> !hasExpression(table, index);
+            case BTREE ->
+                    !hasExpression(table, index)
+                            && !(index.unique() && (isRecorded(index) || index.isBeingBuilt()));
             case INVERTED -> false;
             case VECTOR -> true;
         };

@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.ddl.region.CatalogPlacement;
 import io.quorate.sql.ddl.region.ColocationGroup;
 import io.quorate.sql.ddl.region.ColocationGroup.Member;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
@@ -41,6 +42,10 @@ public final class ColocationGroupsView {
                 continue;
             }
             for (Member member : group.members()) {
+                // Records lie with the rows, wherever their index is.
+                if (IndexRecords.areRecords(member.index())) {
+                    continue;
+                }
                 rows.add(
                         new @Nullable Object[] {
                             group.name(),

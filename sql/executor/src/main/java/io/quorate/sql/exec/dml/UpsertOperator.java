@@ -7,7 +7,9 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.exclusion.ExclusionChecker;
@@ -20,6 +22,7 @@ import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.RowArrays;
 import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.Transaction.LockedRow;
@@ -320,8 +323,11 @@ public final class UpsertOperator extends ChangeOperator {
         rowKeys.removeIf(frame().run()::isWritten);
         lock(
                 List.copyOf(rowKeys),
-                (key, value) ->
-                        keepRow(key, Check.present(value, "an index entry stands for a row")));
+                (key, value) -> {
+                    if (value != null) {
+                        keepRow(key, value);
+                    }
+                });
     }
 
     private void lock(List<ByteSlice> keys, BiConsumer<ByteSlice, @Nullable ByteSlice> values) {
@@ -398,7 +404,7 @@ public final class UpsertOperator extends ChangeOperator {
                             "Ensure that no rows proposed for insertion within the same command have"
                                     + " duplicate constrained values.");
         }
-        @Nullable Object[] oldRow = writer.decode(oldKey, valueOf(oldKey));
+        @Nullable Object[] oldRow = conflictingRow(proposal, obstacle, writer);
         @Nullable Object[] both = RowArrays.joined(oldRow, proposal.row());
         if (conflict.filter() != null
                 && !statement.beforeStatement(() -> frame().passes(conflict.filter(), both))) {
@@ -449,10 +455,42 @@ public final class UpsertOperator extends ChangeOperator {
         return longer;
     }
 
-    private ByteSlice valueOf(ByteSlice rowKey) {
-        ByteSlice value = knownRows.get(rowKey);
-        return Check.present(
-                value == null ? statement.get(rowKey) : value, "a row to update is locked");
+    /// Reads the locked row that an arbiter's entry names. Throws INDEX_CORRUPTED if that row is
+    /// gone, or has other values in the index's plain columns.
+    private @Nullable Object[] conflictingRow(Proposal proposal, int obstacle, TableWriter writer) {
+        Arbiter arbiter = proposal.arbiters().get(obstacle);
+        ByteSlice key = rowKey(proposal, obstacle);
+        ByteSlice kept = knownRows.get(key);
+        ByteSlice value = kept == null ? statement.get(key) : kept;
+        if (value != null) {
+            @Nullable Object[] row = writer.decode(key, value);
+            if (!IndexRecords.mayHaveStaleEntries(arbiter.rows().table(), arbiter.index())
+                    || plainKey(arbiter, row).equals(plainKey(arbiter, proposal.row()))) {
+                return row;
+            }
+        }
+        throw new QuorateException(
+                        ErrorCode.INDEX_CORRUPTED,
+                        "index \"%s\" has an entry of a changed or deleted row"
+                                .formatted(arbiter.index().name()))
+                .withHint("Rebuild the index with REINDEX.");
+    }
+
+    /// Encodes a row's key in an arbiter's index, with NULL for each expression.
+    private ByteSlice plainKey(Arbiter arbiter, @Nullable Object[] row) {
+        TableDescriptor stored = arbiter.rows().table();
+        List<ColumnDescriptor> columns = stored.columnsOf(arbiter.index());
+        @Nullable Object[] values = new Object[columns.size()];
+        for (int i = 0; i < values.length; i++) {
+            if (!columns.get(i).isHidden()) {
+                values[i] =
+                        row[
+                                table.positionOf(
+                                        Hierarchy.columnIn(table, stored, columns.get(i).id())
+                                                .id())];
+            }
+        }
+        return arbiter.rows().prefix(arbiter.index(), values);
     }
 
     /// Notes what this statement wrote, for the rows that follow.

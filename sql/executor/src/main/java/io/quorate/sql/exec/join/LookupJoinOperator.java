@@ -369,7 +369,11 @@ public final class LookupJoinOperator implements Operator {
 
     /// The entries that the join needs of each range; null where they are too many.
     private List<@Nullable List<KeyValue>> entriesOf(List<KeyRange> unread) {
-        boolean needsOne = testsExistence() && node.filter() == null && node.residual() == null;
+        boolean needsOne =
+                testsExistence()
+                        && reader.recheck() == null
+                        && node.filter() == null
+                        && node.residual() == null;
         int rows = needsOne ? 1 : RANGE_ROWS;
         List<List<KeyValue>> found =
                 StatementMemory.pages()

@@ -3,8 +3,11 @@ package io.quorate.tests.sim.schema.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Promise;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tests.sim.schema.Scenario.Connection;
+import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +75,71 @@ final class IndexRecordsTest {
         scenario.connect(3).run("INSERT INTO t VALUES (3, 1, 9)");
 
         assertThat(client.query("COMMIT; ADMIN CHECK TABLE t")).isEmpty();
+    }
+
+    @Test
+    void semiJoinLooksPastAStaleEntry() {
+        Connection client = connectAtVersion5();
+        client.run("INSERT INTO t SELECT g, g, g FROM generate_series(3, 900) g");
+        client.run("ALTER TABLE t ADD tag numeric; UPDATE t SET tag = id; ANALYZE t");
+        client.run("CREATE INDEX ON t (tag, f(n)); " + FUNCTION.formatted("n + 20"));
+        client.run("UPDATE t SET tag = 3 - tag WHERE id < 3");
+        String query =
+                "SELECT g FROM (VALUES (1.0), (2.0)) v (g) WHERE EXISTS (SELECT FROM t WHERE tag = g)";
+
+        assertThat(client.query(query)).as(client.query("EXPLAIN " + query)).isEqualTo("1.0 2.0");
+    }
+
+    @Test
+    void upsertRefusesAStaleEntry() {
+        Connection client = connectAtVersion5();
+        String upsert =
+                "INSERT INTO t VALUES (9, %1$d, %1$d) ON CONFLICT (owner, f(n)) DO UPDATE SET note = 'x' RETURNING id";
+        client.run(
+                "INSERT INTO t VALUES (3, 3, 3); CREATE UNIQUE INDEX ON t (owner, f(n)); "
+                        + FUNCTION.formatted("n + 10"));
+        client.run(
+                "UPDATE t SET owner = 900 WHERE id = 1; DELETE FROM t WHERE id = 2; "
+                        + FUNCTION.formatted("n"));
+
+        assertThat(Stream.of(1, 2, 3).map(owner -> client.query(upsert.formatted(owner))))
+                .containsExactly("ERROR XX002", "ERROR XX002", "3");
+        assertThat(client.query("REINDEX TABLE t; " + upsert.formatted(1))).isEqualTo("9");
+    }
+
+    @Test
+    void colocationGroupsListNoRecords() {
+        Connection client = scenario.connect(2);
+        client.run(TABLE + "; CREATE INDEX near ON t (id, f(n)); CREATE INDEX far ON t (f(n))");
+        client.run("ALTER TABLE t SET (colocation_group = 'g')");
+
+        assertThat(
+                        client.query(
+                                "SELECT index_name FROM quorate_internal.colocation_groups ORDER BY 1"))
+                .isEqualTo("near null");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6})
+    void rowsOutsideAUniqueIndexDoNotConflictDuringItsBuild(int version) {
+        scenario.startAs(new VersionRange(5, version));
+        Connection client = scenario.connect(2);
+        Connection older = scenario.connect(3);
+        client.run(TABLE + "; INSERT INTO t VALUES (3, 1, 1), (4, 1, 9)");
+        older.run("BEGIN; DELETE FROM t WHERE id = 2");
+        Promise<String> build =
+                scenario.connect(1)
+                        .startBlocked("CREATE UNIQUE INDEX CONCURRENTLY ON t (owner) WHERE n > 5");
+        client.run("BEGIN; DELETE FROM t WHERE id = 1");
+
+        assertThat(scenario.promptly(scenario.connect(2).start("DELETE FROM t WHERE id = 3")))
+                .isEmpty();
+
+        client.run("COMMIT");
+        older.run("COMMIT");
+        assertThat(scenario.within(Duration.ofMinutes(1), build)).isEmpty();
+        assertThat(client.query("ADMIN CHECK TABLE t; INSERT INTO t VALUES (5, 1, 9)"))
+                .isEqualTo("ERROR 23505");
     }
 
     private Connection connectAtVersion5() {
