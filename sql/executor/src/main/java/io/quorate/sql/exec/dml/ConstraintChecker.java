@@ -308,7 +308,9 @@ final class ConstraintChecker {
     private boolean follow(Gone change, Action action, Iterable<@Nullable Object[]> targets) {
         boolean stillReferring = false;
         TableKeys.Dependent dependent = change.dependent();
-        TableWriter writer = TableWriter.ofAction(dependent.table(), frame);
+        TableWriter shared = gone.writerOfFirst();
+        TableWriter writer =
+                shared != null ? shared : TableWriter.ofAction(dependent.table(), frame);
         int width = dependent.table().rows().table().columns().size();
         boolean deletes = action == Action.CASCADE && change.newRow() == null;
         Triggers triggers = Triggers.of(dependent.table(), frame);
@@ -316,7 +318,8 @@ final class ConstraintChecker {
             triggers.assigns(dependent.positions());
             triggers.begin(deletes ? Event.DELETE : Event.UPDATE);
         }
-        for (@Nullable Object[] target : targets) {
+        for (@Nullable Object[] target :
+                shared != null ? targets : writer.expecting(targets, width)) {
             Cancellation.step();
             ByteSlice key = TargetRows.keyAt(target, width);
             @Nullable Object[] oldRow = java.util.Arrays.copyOf(target, width);

@@ -9,6 +9,8 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Gone;
+import io.quorate.sql.exec.index.AnnouncedChanges;
+import io.quorate.sql.exec.index.StoredRow;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.GroupKey;
 import io.quorate.sql.exec.scan.SharedScan;
@@ -18,6 +20,7 @@ import io.quorate.sql.plan.TableKeys;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.HeapSize;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,6 +57,7 @@ final class ReferringRows {
     private final Map<ByteSlice, Group> byRowKey = new HashMap<>();
 
     private @Nullable TableWriter writer;
+    private @Nullable Group last;
 
     /// The rows that refer to one key.
     static final class Group {
@@ -62,6 +66,11 @@ final class ReferringRows {
 
         /// A mode in which all rows are locked.
         @Nullable RowLock lock;
+
+        /// The group of the next key.
+        private @Nullable Group next;
+
+        private boolean isAnnounced;
     }
 
     /// @param columns decodes only the referring columns
@@ -103,8 +112,40 @@ final class ReferringRows {
                 dependent.reference().referenced().prefix(dependent.index(), change.indexValues());
         invocations.add(frame.statement().invoke(change.values()));
         return reserve(GROUP_BYTES + 3L * key.length())
-                ? byReferencedKey.computeIfAbsent(key, _ -> new Group())
+                ? byReferencedKey.computeIfAbsent(key, _ -> appendGroup())
                 : null;
+    }
+
+    private Group appendGroup() {
+        Group group = new Group();
+        if (last != null) {
+            last.next = group;
+        }
+        last = group;
+        return group;
+    }
+
+    /// Returns a writer that [expects][TableWriter#expect] the rows of a group, and those of as many
+    /// later groups as fit into a batch. Returns null if the group is not part of such a batch.
+    @Nullable TableWriter writerExpecting(Group first) {
+        TableWriter shared = writer;
+        if (shared != null && !first.isAnnounced && shared.readsIndexes()) {
+            List<StoredRow> batch = new ArrayList<>();
+            long bytes = 0;
+            for (Group group = first; group != null; group = group.next) {
+                for (@Nullable Object[] row : group.rows.values()) {
+                    bytes += ValueSize.ofRow(row);
+                }
+                if (batch.size() + group.rows.size() > AnnouncedChanges.BATCH_ROWS_MAX
+                        || bytes > AnnouncedChanges.BATCH_BYTES_MAX) {
+                    break;
+                }
+                group.rows.forEach((key, row) -> batch.add(new StoredRow(key, row)));
+                group.isAnnounced = true;
+            }
+            shared.expect(batch);
+        }
+        return first.isAnnounced ? shared : null;
     }
 
     /// Fills the groups. False if memory is short, which leaves them incomplete.

@@ -90,6 +90,13 @@ final class RemovedKeys {
         return open.found().get(current - batchStart).group();
     }
 
+    /// Returns a writer that expects the [rows of the first key][#rowsOfFirst], or null if the
+    /// caller has to announce them.
+    @Nullable TableWriter writerOfFirst() {
+        Found first = batch == null ? null : batch.found().get(current - batchStart);
+        return first == null ? null : first.search().writerExpecting(first.group());
+    }
+
     /// Removes the first key, after [#rowsOfFirst].
     void removeFirst() {
         if (++current == batchEnd) {

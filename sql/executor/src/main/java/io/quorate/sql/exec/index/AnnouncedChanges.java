@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Iterates over a statement's changes in batches, and announces the stored rows of each batch
 /// before it returns the batch's first change.
 public final class AnnouncedChanges implements Iterator<@Nullable Object[]> {
-    private static final int BATCH_ROWS_MAX = 1_024;
-    private static final long BATCH_BYTES_MAX = 512 << 10;
+    public static final int BATCH_ROWS_MAX = 1_024;
+    public static final long BATCH_BYTES_MAX = 512 << 10;
 
     private final Iterator<@Nullable Object[]> changes;
     private final Function<@Nullable Object[], @Nullable StoredRow> storedRow;

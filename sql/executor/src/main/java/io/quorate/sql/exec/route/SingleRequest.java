@@ -2,14 +2,17 @@ package io.quorate.sql.exec.route;
 
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.row.IndexRecords;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Recognizes changes that need one request to a region in a READ COMMITTED transaction that locks rows: the lock of one row by its
@@ -31,6 +34,7 @@ public final class SingleRequest {
                                 update.table(),
                                 update.table().rows().table().primary(),
                                 changed::get)
+                        && !probesIndex(update)
                         && !checksUnique(update.table(), changed::get)
                         && !checksParent(update.table(), changed::get);
             }
@@ -38,6 +42,7 @@ public final class SingleRequest {
                     isOneKey(delete.input())
                             && readNothing(delete.returning())
                             && delete.table().keys().dependents().isEmpty()
+                            && !probesIndex(delete.table(), _ -> true)
                             && !checksUnique(delete.table(), _ -> true);
             case PlanNode.Insert insert ->
                     isPlainInsert(plan)
@@ -75,6 +80,41 @@ public final class SingleRequest {
                 || scalars.stream()
                         .allMatch(each ->
                                 each.subplans().isEmpty() && !Exprs.callsRoutine(each.expr()));
+    }
+
+    private static boolean probesIndex(PlanNode.Update update) {
+        List<ColumnDescriptor> columns = update.table().rows().table().columns();
+        List<String> assigned =
+                Arrays.stream(update.positions()).mapToObj(at -> columns.get(at).name()).toList();
+        return probesIndex(update.table(), column -> assigned.contains(column.name()));
+    }
+
+    /// Whether a change of the chosen columns reads what a [computed][IndexRecords] index holds for
+    /// the row.
+    private static boolean probesIndex(
+            PlanNode.ChangedTable changed, Predicate<ColumnDescriptor> isChosen) {
+        for (PlanNode.ChangedTable stored : changed.stored()) {
+            TableDescriptor table = stored.rows().table();
+            BitSet positions = new BitSet();
+            for (int at = 0; at < table.columns().size(); at++) {
+                positions.set(at, isChosen.test(table.columns().get(at)));
+            }
+            for (PlanNode.GeneratedColumn column : stored.generated()) {
+                if (column.inputs().stream().anyMatch(positions::get)) {
+                    positions.set(column.position());
+                }
+            }
+            for (IndexDescriptor index : table.secondary()) {
+                if (IndexRecords.isComputed(table, index)
+                        && (IndexRecords.isRecorded(index)
+                                || IndexRecords.isEntryItsRecord(table, index))
+                        && positions.stream()
+                                .anyMatch(at -> index.isAbout(table.columns().get(at).id()))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static boolean checksUnique(PlanNode.ChangedTable changed, IntPredicate positions) {

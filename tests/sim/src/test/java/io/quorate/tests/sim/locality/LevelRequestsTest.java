@@ -16,6 +16,7 @@ class LevelRequestsTest {
     private static final String TREE = "CREATE TABLE tree (id int PRIMARY KEY, up int, code int);";
     private static final String INDEXED = TREE + "CREATE INDEX ON tree (up);";
     private static final String UNIQUE = INDEXED + "ALTER TABLE tree ADD UNIQUE (code);";
+    private static final String COMPUTED = TREE + "CREATE INDEX ON tree (abs(up));";
     private static final String PARTITIONED =
             "CREATE TABLE tree (id int PRIMARY KEY, up int, code int) PARTITION BY RANGE (id);"
                     + "CREATE TABLE low PARTITION OF tree FOR VALUES FROM (0) TO (200);"
@@ -40,6 +41,12 @@ class LevelRequestsTest {
                     new Change(TREE + "CREATE UNIQUE INDEX ON tree (up);" + CASCADE, DELETE, "0|0"),
                     new Change(PARTITIONED + CASCADE, DELETE, "0|0"),
                     new Change(INDEXED + CASCADE, DELETE, "0|0"),
+                    new Change(COMPUTED + CASCADE, DELETE, "0|0"),
+                    new Change(COMPUTED + TRIGGERS + KEY + "ON DELETE SET NULL", DELETE, "300|150"),
+                    new Change(
+                            PARTITIONED + "CREATE INDEX ON tree (code) WHERE code > 200;" + CASCADE,
+                            DELETE,
+                            "0|0"),
                     new Change(TREE + TRIGGERS + KEY + "ON DELETE SET NULL", DELETE, "300|150"),
                     new Change(INDEXED + KEY + "ON UPDATE SET DEFAULT", RENUMBER, "450|150"),
                     new Change(INDEXED + TRIGGERS + KEY + "ON UPDATE CASCADE", RENUMBER, "450|150"),
@@ -97,6 +104,20 @@ class LevelRequestsTest {
             }
         }
         softly.assertAll();
+    }
+
+    @Test
+    void childrenWithAnExpressionIndex() {
+        try (Shop shop = Shop.empty(Placement.NEAR)) {
+            create(shop, COMPUTED + CASCADE, Placement.NEAR);
+            shop.ask("UPDATE tree SET up = 1 WHERE id > 1");
+
+            assertThat(
+                            requestsOf(
+                                    new Change(COMPUTED, "DELETE FROM tree WHERE id = 1", "0|0"),
+                                    shop))
+                    .isLessThanOrEqualTo(25);
+        }
     }
 
     private static void requireBudgets(

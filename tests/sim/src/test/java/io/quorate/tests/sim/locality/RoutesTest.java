@@ -65,6 +65,19 @@ class RoutesTest {
     }
 
     @Test
+    void aChangeThatReadsAnIndexRecordIsForwarded() {
+        shop.ask("CREATE TABLE named (id int PRIMARY KEY, name text, v int, w int)");
+        shop.ask("CREATE INDEX ON named (v, lower(name))");
+        shop.ask("BEGIN");
+        shop.ask("INSERT INTO named VALUES (1), (2), (3), (4)");
+
+        assertThat(isForwarded("UPDATE named SET w = 1 WHERE id = 1")).isFalse();
+        assertThat(isForwarded("UPDATE named SET v = 1 WHERE id = 2")).isTrue();
+        assertThat(isForwarded("UPDATE named SET name = 'a' WHERE id = 3")).isTrue();
+        assertThat(isForwarded("DELETE FROM named WHERE id = 4")).isTrue();
+    }
+
+    @Test
     void analyzePrintsTheRouteOfTheLastRun() {
         String sql = "UPDATE t SET v = pg_backend_pid() WHERE id = 2";
         assertThat(routeOf("EXPLAIN VERBOSE " + sql)).startsWith("Route: forwarded");
