@@ -56,7 +56,8 @@ final class Features {
                     new Feature(0.2, SharedStateFeatures::openWriters),
                     new Feature(0.2, Features::tree),
                     new Feature(0.2, RoutineFeatures::vectorSearch),
-                    new Feature(0.3, Features::deferrableKey));
+                    new Feature(0.3, Features::deferrableKey),
+                    new Feature(0.25, RoutineFeatures::replacedIndexFunction));
 
     private Features() {}
 

@@ -23,6 +23,36 @@ final class RoutineFeatures {
         g.rule("query", "SELECT least_n()");
     }
 
+    /// An index on a function that a migration replaces. Queries search only its plain column,
+    /// because the databases may keep different old results.
+    static void replacedIndexFunction(Grammar g) {
+        String function =
+                "CREATE OR REPLACE FUNCTION shelf(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN %s;END'";
+        g.define(function.formatted("n"));
+        g.define("CREATE TABLE filed (id int PRIMARY KEY, r int, u int, n int)");
+        g.define("CREATE INDEX ON filed (r, shelf(n))" + g.oneOf("", " INCLUDE (u)"));
+        g.define(
+                "CREATE FUNCTION filed_under(k int) RETURNS bigint STABLE LANGUAGE sql SET enable_seqscan = off AS 'SELECT sum(id) FROM filed WHERE r = k'");
+        g.schema.tables().add(Schema.OUTDATED_TABLE);
+        g.schema.inserts().add("INSERT INTO filed VALUES (1, 1, 1, 100), (2, 2, 2, 200)");
+        g.schema.probes().add("SELECT filed_under(1), filed_under(2)");
+        if (g.chance(0.5)) {
+            g.schema.placement().add("ALTER TABLE filed SPLIT AT (2); ALTER TABLE filed SCATTER");
+        }
+        g.change(function.formatted("n + {amount}"), function.formatted("n"));
+        g.rule("query", "SELECT filed_under({old})");
+        g.rule(
+                "refile",
+                "INSERT INTO filed VALUES ({key}, {old}, 0, {amount})",
+                "INSERT INTO filed AS x VALUES ({key}, 1, 0, 1) ON CONFLICT (id) DO UPDATE SET n = x.n + 1",
+                "UPDATE filed SET r = 3 - r WHERE id > 0",
+                "UPDATE filed SET {set} WHERE id = {old}",
+                "UPDATE filed SET u = u + 1 WHERE id = {old}",
+                "DELETE FROM filed WHERE id = {old}");
+        g.rule("write", "{refile}", "{refile}", "{refile}");
+        g.rule("backfill", "{refile}");
+    }
+
     /// Routines that lock the first row of a query and then change it, as the workers of a job queue do.
     static void claims(Grammar g) {
         g.rule("claimable", "n % 100 = 0", "n % 100 = 0", "{filter}", "id > 0");
