@@ -131,6 +131,8 @@ final class PackedRows {
             if (!places.isEmpty()) {
                 closeRun();
             }
+            // The empty buffer is not counted, and may have grown to twice the size of a run.
+            open.reset(0);
             readers = runs.stream().map(ByteReader::new).toArray(ByteReader[]::new);
             keys = new ByteSlice[readers.length];
             prefixes = new long[readers.length];

@@ -85,7 +85,7 @@ final class ClientLimitsTest {
         Await.until("idle connections hold little", () -> heldBytes() < count * (256L << 10));
     }
 
-    /// The queries are a pushed-down scan, a plain one, a search by an index, a join and an aggregate.
+    /// The queries are a pushed-down scan, a plain one, a search by an index, a join, a sort and an aggregate.
     @Test
     void hundredsOfCursorsStayOpen() throws IOException {
         ok(
@@ -111,6 +111,9 @@ final class ClientLimitsTest {
             assertAllAnswer(
                     "DECLARE c NO SCROLL CURSOR FOR SELECT a.id + b.id, * FROM doc a JOIN doc b ON b.n + 801 = -a.n WHERE a.id <= 800 AND b.id <= 800; FETCH c",
                     801);
+            assertAllAnswer(
+                    "DECLARE c NO SCROLL CURSOR FOR SELECT * FROM doc WHERE id <= 800 ORDER BY -id; FETCH c",
+                    800);
             assertAllAnswer("SELECT count(*) FROM doc WHERE body LIKE '%a%'", 3_000);
         }
     }
