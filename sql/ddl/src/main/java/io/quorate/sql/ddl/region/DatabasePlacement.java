@@ -240,13 +240,13 @@ final class DatabasePlacement {
         List<Member> members = new ArrayList<>();
         for (Candidate each : tables) {
             List<Member> own = membersOf(each);
-            if (members.size() + own.size() <= MEMBERS_MAX) {
+            if (countOf(members) + countOf(own) <= MEMBERS_MAX) {
                 members.addAll(own);
             } else {
                 beyondLimit.add(each.table.oid());
             }
         }
-        if (members.size() < 2) {
+        if (countOf(members) < 2) {
             return;
         }
         members.sort(Comparator.comparing(member -> member.range().start()));
@@ -268,6 +268,11 @@ final class DatabasePlacement {
                         tables.getFirst().table.oid(),
                         members,
                         new ColocatedKeys(spans, types, tables.getFirst().type.locale())));
+    }
+
+    /// Counts the members that users know. The records of an index only follow their table.
+    private static long countOf(List<Member> members) {
+        return members.stream().filter(member -> !IndexRecords.areRecords(member.index())).count();
     }
 
     private static List<Member> membersOf(Candidate candidate) {

@@ -117,6 +117,8 @@ final class IndexRecordsTest {
                         client.query(
                                 "SELECT index_name FROM quorate_internal.colocation_groups ORDER BY 1"))
                 .isEqualTo("near null");
+        assertThat(client.query("DROP INDEX near; TABLE quorate_internal.colocation_groups"))
+                .isEmpty();
     }
 
     @ParameterizedTest
