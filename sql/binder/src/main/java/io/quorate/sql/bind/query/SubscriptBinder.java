@@ -75,6 +75,9 @@ public final class SubscriptBinder {
     private static Expr byteOfName(Expr name, Expr index) {
         Implementation implementation =
                 (_, arguments) -> {
+                    if (arguments[0] == null || arguments[1] == null) {
+                        return null;
+                    }
                     byte[] bytes = Args.textAt(arguments, 0).getBytes(StandardCharsets.UTF_8);
                     long at = Args.longAt(arguments, 1);
                     if (at < 0 || at >= NAME_BYTES) {
