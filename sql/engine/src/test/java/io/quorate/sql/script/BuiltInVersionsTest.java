@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Compares the built-in objects with those of the releases.
-final class BuiltInVersionsTest {
+public final class BuiltInVersionsTest {
     private static final List<Release> RELEASES =
             List.of(new Release("0.3.0", 3), new Release("0.4.0", 4), new Release("0.5.0", 5));
     private static final Path VERSIONS =
@@ -43,6 +43,11 @@ final class BuiltInVersionsTest {
     }
 
     private final LoneNode node = new LoneNode();
+
+    /// Returns the cluster version of the last release.
+    public static int lastReleasedVersion() {
+        return RELEASES.getLast().clusterVersion();
+    }
 
     /// Fails if an object is removed, or if a new one takes a released oid or a released cluster version.
     @Test

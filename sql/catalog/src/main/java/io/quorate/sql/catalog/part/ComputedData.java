@@ -12,6 +12,10 @@ import java.util.List;
 /// @param problems what the upgrade cannot mend, each with its remedy. They quote no row
 public record ComputedData(
         int indexesVersion, int rowsVersion, List<Entries> outdated, List<String> problems) {
+    /// The last cluster version that came with a corrected result of an immutable built-in. The
+    /// upgrade checks all tables that were last checked at an earlier version.
+    public static final int LAST_CORRECTION = 6;
+
     public static final ComputedData UNKNOWN = at(0);
 
     /// Names the entries of an index by their key prefix. Every kind of rebuild changes the prefix, and so ends the listing.
