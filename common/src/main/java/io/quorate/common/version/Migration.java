@@ -22,7 +22,9 @@ public enum Migration {
     /// Gives the partitions of 0.1.0 and 0.2.0 their own storage (`PartitionUpgrade`).
     PARTITIONS(4, "partitions"),
     /// Widens the columns for which releases before 0.4.0 derived too narrow a type (`NarrowColumns`).
-    COLUMN_TYPES(5, "column types");
+    COLUMN_TYPES(5, "column types"),
+    /// Rebuilds the indexes that corrected built-ins have outdated, and checks stored values (`ComputedDataUpgrade`).
+    COMPUTED_DATA(6, "computed data");
 
     private final int since;
     private final String subject;

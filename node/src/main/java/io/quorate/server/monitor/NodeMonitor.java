@@ -204,7 +204,7 @@ public final class NodeMonitor implements AutoCloseable {
                 history.latestSeconds(seconds, Second::new));
     }
 
-    private static Overview.Node describe(
+    private Overview.Node describe(
             NodeHealth health,
             Diagnosis diagnosis,
             @Nullable NodeLoad load,
@@ -219,6 +219,9 @@ public final class NodeMonitor implements AutoCloseable {
         List<String> problems = new ArrayList<>(diagnosis.problems(node.id(), host));
         if (offsets != null) {
             problems.addAll(offsets.problems());
+        }
+        if (node.id().equals(env.node())) {
+            problems.addAll(sql.upgradeProblems());
         }
         return new Overview.Node(
                 node.id().value(),

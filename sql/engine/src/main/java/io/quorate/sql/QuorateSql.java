@@ -35,7 +35,11 @@ import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.legacy.BackgroundUpgrade;
+import io.quorate.sql.ddl.legacy.ComputedDataUpgrade;
+import io.quorate.sql.ddl.legacy.UpgradeSessions;
+import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.online.JobResumer;
+import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.region.PlacementCache;
 import io.quorate.sql.ddl.region.TableBoundaries;
 import io.quorate.sql.ddl.region.TableGroups;
@@ -303,6 +307,11 @@ public final class QuorateSql
         return schemas.leases().current();
     }
 
+    /// Describes the stored data that an upgrade cannot mend, each case with its remedy.
+    public List<String> upgradeProblems() {
+        return ComputedDataUpgrade.problemsIn(currentCatalog());
+    }
+
     /// The setting `replica_copy_rate`.
     public long replicaCopyBytesPerSecond() {
         return ClusterSettings.replicaCopyBytesPerSecond(schemas.leases().current());
@@ -454,13 +463,10 @@ public final class QuorateSql
         components.start(services.usage()::start, services.usage()::stop);
         services.statistics().start();
         components.start(delegates::start, delegates::close);
-        jobs().schedule(
-                        new BackgroundUpgrade(
-                                schemas,
-                                services.locks(),
-                                services.statistics(),
-                                jobs(),
-                                new UpgradeSessions()));
+        UpgradeSessions upgrading =
+                new UpgradeSessions(env, services.locks(), jobs(), new UpgradeEngine());
+        jobs().schedule(new BackgroundUpgrade(schemas, services.statistics(), upgrading));
+        jobs().schedule(new ComputedDataUpgrade(schemas, upgrading));
         jobs().schedule(new JobResumer(schemas, this::resumeIndexJobs));
         jobs().schedule(new VectorIndexJobs(schemas, services.locks()::isHost));
     }
@@ -557,7 +563,9 @@ public final class QuorateSql
                         database,
                         NO_TIMEOUT,
                         Client.LOCAL)) {
-            session.resumeIndexJobs(table);
+            session.runSteps(
+                    "resuming index changes on relation " + table,
+                    steps -> new ConcurrentIndexes(schemas, steps).resume(table));
         }
     }
 
@@ -576,7 +584,7 @@ public final class QuorateSql
     }
 
     /// These sessions are not listed, so they take no client's connection slot and do not keep their database in use.
-    private final class UpgradeSessions implements BackgroundUpgrade.Sessions {
+    private final class UpgradeEngine implements UpgradeSessions.Engine {
         @Override
         public long oldestTransactionMicros(long database) {
             long now = new SessionClock(env.clock()).nowMicros();
@@ -599,17 +607,34 @@ public final class QuorateSql
                 long database,
                 Consumer<Session> opened,
                 Consumer<DdlSession> change) {
-            upgradeCatalog();
-            Map<String, String> settings = new TreeMap<>(RESTORING);
-            settings.put("lock_timeout", "1s");
-            SessionLogin login =
-                    new SessionLogin(schemas, role, database, freeProcessId(), Client.LOCAL);
-            try (SqlSession session =
-                    new SqlSession(services, forwarding, login, settings, () -> {})) {
-                session.yieldInDeadlocks();
+            try (SqlSession session = open(role, database, "1s")) {
                 opened.accept(session);
                 session.changeSchema("upgrading a table", true, change);
             }
+        }
+
+        @Override
+        public void runSteps(
+                RoleDescriptor role,
+                long database,
+                Consumer<Session> opened,
+                Consumer<JobSession> steps) {
+            try (SqlSession session = open(role, database, "1min")) {
+                opened.accept(session);
+                session.runSteps("upgrading a table", steps);
+            }
+        }
+
+        private SqlSession open(RoleDescriptor role, long database, String lockTimeout) {
+            upgradeCatalog();
+            Map<String, String> settings = new TreeMap<>(RESTORING);
+            settings.put("lock_timeout", lockTimeout);
+            settings.put("statement_timeout", "0");
+            SessionLogin login =
+                    new SessionLogin(schemas, role, database, freeProcessId(), Client.LOCAL);
+            SqlSession session = new SqlSession(services, forwarding, login, settings, () -> {});
+            session.yieldInDeadlocks();
+            return session;
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.part.CheckDescriptor;
@@ -163,6 +164,19 @@ public record TableDescriptor(
     public boolean hasOriginalKey() {
         return indexes().stream()
                 .anyMatch(index -> index.storage() == 0 && !index.columnIds().isEmpty());
+    }
+
+    /// Returns the newest cluster version with whose built-ins an index is known to agree, unless
+    /// it is [listed as outdated][ComputedData#isOutdated]. Returns 0 if none is known.
+    public int builtInsOf(IndexDescriptor index) {
+        int known = computed.indexesVersion();
+        if (index.attribute(IndexAttribute.Recorded.class) != null) {
+            return Math.max(known, ClusterFeature.INDEX_RECORDS.since());
+        }
+        // The upgrade never marks a table with an original key, so its creation did.
+        return modifiersChecked && hasOriginalKey()
+                ? Math.max(known, ClusterFeature.CHECKED_MODIFIERS.since())
+                : known;
     }
 
     /// Whether rows are ordered by a hidden row id, because the primary key is absent or deferrable.

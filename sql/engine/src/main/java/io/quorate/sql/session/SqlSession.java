@@ -15,6 +15,7 @@ import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
+import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.internal.LockingSession;
@@ -473,12 +474,12 @@ public final class SqlSession
         }
     }
 
-    /// Continues the index jobs that a dead node left on a table. For a session without a client.
-    public void resumeIndexJobs(long table) {
-        activity.receives("resuming index changes on relation " + table);
+    /// Runs schema work that commits its own steps. For a session without a client.
+    public void runSteps(String description, Consumer<JobSession> steps) {
+        activity.receives(description);
         attend(() -> {
-            dispatcher.resumeIndexJobs(table);
-            return table;
+            dispatcher.runSteps(steps);
+            return description;
         });
     }
 

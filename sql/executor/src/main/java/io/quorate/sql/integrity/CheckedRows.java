@@ -36,6 +36,12 @@ record CheckedRows(
         return rows.table();
     }
 
+    /// Decodes a row and computes its hidden columns, without verifying it.
+    Row compute(ByteSlice key, ByteSlice value) {
+        return new Row(
+                key, revalidation.apply(rows.decode(key, value)), key.length() + value.length());
+    }
+
     Row read(ByteSlice key, ByteSlice value) {
         Row stored;
         try {

@@ -29,6 +29,9 @@ final class IndexCheck {
     private final StatementAccess statement;
     private long expectedEntries;
 
+    /// The last row that was found to disagree with the index; null if there is none.
+    private CheckedRows.@Nullable Row differingRow;
+
     IndexCheck(CheckedRows table, IndexDescriptor index, StatementAccess statement) {
         this.table = table;
         this.rows = table.rows();
@@ -56,7 +59,9 @@ final class IndexCheck {
                     if (entry.value().equals(value)) {
                         return;
                     }
-                    if (value != null && isBackedByRow(entry.key(), value)) {
+                    boolean isDuplicate = value != null && isBackedByRow(entry.key(), value);
+                    differingRow = row;
+                    if (isDuplicate) {
                         throw duplicate(row.values());
                     }
                     throw corrupt(value == null ? "lacks an entry" : "has a wrong entry")
@@ -67,6 +72,11 @@ final class IndexCheck {
                                             + table.identify(row)
                                             + ".");
                 });
+    }
+
+    /// Returns the row that the check failed on; null if it failed on an entry without a row.
+    CheckedRows.@Nullable Row differingRow() {
+        return differingRow;
     }
 
     /// Called after the lookups for all rows.
@@ -151,9 +161,15 @@ final class IndexCheck {
         if (stored == null) {
             return false;
         }
-        @Nullable Object[] row = table.read(rowKey, stored).values();
-        return rows.entries(index, row, rowKey).stream()
-                .anyMatch(expected -> expected.key().equals(key) && expected.value().equals(value));
+        CheckedRows.Row row = table.compute(rowKey, stored);
+        boolean isBacked =
+                rows.entries(index, row.values(), rowKey).stream()
+                        .anyMatch(expected ->
+                                expected.key().equals(key) && expected.value().equals(value));
+        if (!isBacked) {
+            differingRow = row;
+        }
+        return isBacked;
     }
 
     /// A term does not tell the value that it came from.

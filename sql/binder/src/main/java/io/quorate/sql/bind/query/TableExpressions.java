@@ -20,6 +20,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.stored.OutdatedIndexes;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -124,6 +125,9 @@ public final class TableExpressions {
                 generatedOf(
                         table,
                         column -> column.isHidden() && !UnboundText.isMarked(column.defaultSql()));
+        hidden.removeIf(each ->
+                !OutdatedIndexes.areUsable(
+                        table, table.columns().get(each.position()), each.value()));
         return new Rel.Scan(table, scan.alias(), scan.withKey(), hidden);
     }
 

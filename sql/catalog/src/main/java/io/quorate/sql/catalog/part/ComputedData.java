@@ -44,6 +44,7 @@ public record ComputedData(
     }
 
     /// The record of a copy. The problems name the original, so the upgrade has to find them again.
+    /// It does, because a problem leaves an index outdated, or `rowsVersion` behind.
     public ComputedData renumbered(IdMap ids) {
         List<Entries> copied =
                 outdated.stream()

@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.catalog.part.AccessMethod;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ComputedData;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
@@ -100,6 +101,8 @@ public final class CatalogVersions {
         table.collations().forEach(this::add);
         required.addIf(table.rowsChangedIn() != 0, ClusterFeature.ROWS_CHANGED_WITH_SCHEMA);
         required.addIf(table.modifiersChecked(), ClusterFeature.CHECKED_MODIFIERS);
+        required.addIf(
+                !table.computed().equals(ComputedData.UNKNOWN), ClusterFeature.COMPUTED_DATA);
         required.addIf(!table.notNulls().isEmpty(), ClusterFeature.POSTGRES_VERSIONS);
         required.addIf(
                 table.secondary().stream().anyMatch(IndexDescriptor::isPrimaryKey),

@@ -1,18 +1,12 @@
 package io.quorate.sql.ddl.legacy;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
 import io.quorate.common.version.Migration;
-import io.quorate.sql.access.Acls;
-import io.quorate.sql.access.RoleDirectory;
-import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
@@ -22,15 +16,9 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TableSelection;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.internal.job.JobSource;
-import io.quorate.sql.internal.job.JobSpec;
-import io.quorate.sql.internal.job.Jobs;
-import io.quorate.sql.lock.ClusterLocks;
-import io.quorate.sql.lock.model.LockListing;
-import io.quorate.sql.lock.model.LockTag;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -42,32 +30,23 @@ import org.slf4j.LoggerFactory;
 /// locks. No table needs both. The catalog is its only durable state, so after a crash any node goes on.
 ///
 /// An attempt keeps the table's writers out, so it yields to the application. It does not begin beside an old transaction,
-/// never causes a deadlock error, and is cancelled once it has made another session wait for [#STALL_NANOS_MAX].
+/// and runs in [UpgradeSessions].
 public final class BackgroundUpgrade implements JobSource {
     private static final Logger log = LoggerFactory.getLogger(BackgroundUpgrade.class);
     private static final long SECOND_NANOS = 1_000_000_000L;
-    private static final long STALL_NANOS_MAX = 2 * SECOND_NANOS;
-    private static final long WATCH_NANOS = SECOND_NANOS / 4;
     private static final long PAUSE_NANOS_MIN = 3 * SECOND_NANOS;
     private static final long PAUSE_NANOS_MAX = 3_600 * SECOND_NANOS;
 
     /// A table that is only busy is reported after this time.
     private static final long REPORT_NANOS = 60 * SECOND_NANOS;
 
-    private static final long OLD_TRANSACTION_MICROS = 1_000_000;
-
     /// The free space to demand per stored byte. The sort files and the Raft log of the copy are larger than the table.
     private static final int SPACE_FACTOR = 10;
 
-    /// The SQLSTATEs of lost connections, outdated logins, conflicts, lock timeouts and cancels begin with these.
-    private static final List<String> TRANSIENT = List.of("08", "28", "40", "55P03", "57");
-
     private final Env env;
     private final SchemaManager schemas;
-    private final ClusterLocks locks;
     private final StatisticsKeeper statistics;
-    private final Sessions sessions;
-    private final Jobs jobs;
+    private final UpgradeSessions sessions;
     private final TableSelection outdated =
             new TableSelection(table -> nextMigration(table) != null);
 
@@ -76,24 +55,6 @@ public final class BackgroundUpgrade implements JobSource {
 
     private long seenVersion = -1;
     private int seenClusterVersion;
-
-    /// What the upgrade needs of the SQL engine.
-    public interface Sessions {
-        /// The age of the oldest open transaction of a database; 0 if it has none.
-        long oldestTransactionMicros(long database);
-
-        /// The size of a table with its indexes; null if a region does not answer.
-        @Nullable Long bytesOf(TableDescriptor table, Schema schema);
-
-        /// Commits a schema change in a new session that has a short `lock_timeout`.
-        ///
-        /// @param opened is given the session first
-        void changeSchema(
-                RoleDescriptor role,
-                long database,
-                Consumer<Session> opened,
-                Consumer<DdlSession> change);
-    }
 
     /// The schedule of one version of a table.
     private static final class Pending {
@@ -114,15 +75,9 @@ public final class BackgroundUpgrade implements JobSource {
     }
 
     public BackgroundUpgrade(
-            SchemaManager schemas,
-            ClusterLocks locks,
-            StatisticsKeeper statistics,
-            Jobs jobs,
-            Sessions sessions) {
-        this.jobs = jobs;
+            SchemaManager schemas, StatisticsKeeper statistics, UpgradeSessions sessions) {
         this.env = schemas.env();
         this.schemas = schemas;
-        this.locks = locks;
         this.statistics = statistics;
         this.sessions = sessions;
     }
@@ -131,8 +86,7 @@ public final class BackgroundUpgrade implements JobSource {
     @Override
     public List<Due> due() {
         Catalog catalog = schemas.leases().current();
-        if (catalog == null || !locks.isHost()) {
-
+        if (catalog == null || !sessions.runHere()) {
             return List.of();
         }
         long now = env.clock().nanos();
@@ -163,7 +117,7 @@ public final class BackgroundUpgrade implements JobSource {
         for (Migration step : Migration.values()) {
             boolean isNeeded =
                     switch (step) {
-                        case CLUSTER_VERSION, DEFINITIONS, ROW_LAYOUT -> false;
+                        case CLUSTER_VERSION, DEFINITIONS, ROW_LAYOUT, COMPUTED_DATA -> false;
                         case PARTITIONS -> table.partitioning() != null;
                         case COLUMN_TYPES -> !NarrowColumns.candidates(table).isEmpty();
                     };
@@ -211,7 +165,7 @@ public final class BackgroundUpgrade implements JobSource {
                     next.table.name(),
                     state,
                     error.message());
-            if (TRANSIENT.stream().noneMatch(state::startsWith)) {
+            if (!UpgradeSessions.isTransient(error)) {
                 next.pauseNanos = PAUSE_NANOS_MAX;
                 // The message may quote a row, which an event must not.
                 report(next, schema, "SQLSTATE " + state);
@@ -225,13 +179,8 @@ public final class BackgroundUpgrade implements JobSource {
         }
     }
 
-    /// An old transaction may hold the table, or have a snapshot from which it could not write there afterwards.
-    private boolean hasOldTransaction(Schema schema) {
-        return sessions.oldestTransactionMicros(schema.databaseOid()) >= OLD_TRANSACTION_MICROS;
-    }
-
     private boolean tryConvert(TableDescriptor table, Schema schema) {
-        if (hasOldTransaction(schema)) {
+        if (sessions.hasOldTransaction(schema)) {
             return false;
         }
         requireSpace(table, schema);
@@ -243,18 +192,26 @@ public final class BackgroundUpgrade implements JobSource {
         TableDescriptor table = next.table;
         if (next.narrow == null) {
             Consumer<DdlSession> scan = session -> next.narrow = NarrowColumns.find(table, session);
-            runJob(table, schema, "checking values", () -> asOwner(table, schema, scan));
+            runJob(
+                    table,
+                    schema,
+                    "checking values",
+                    () -> sessions.changeSchema(table, schema, scan));
         }
         List<ColumnDescriptor> narrow = Check.present(next.narrow, "the scan has ended");
         if (narrow.isEmpty()) {
             markChecked(table);
             return true;
         }
-        if (hasOldTransaction(schema)) {
+        if (sessions.hasOldTransaction(schema)) {
             return false;
         }
         Consumer<DdlSession> widen = session -> NarrowColumns.widen(table, narrow, session);
-        runJob(table, schema, "widening columns", () -> asOwner(table, schema, widen));
+        runJob(
+                table,
+                schema,
+                "widening columns",
+                () -> sessions.changeSchema(table, schema, widen));
         String oldTypes =
                 narrow.stream()
                         .map(each -> "\"%s\" was %s".formatted(each.name(), each.type().format()))
@@ -278,14 +235,7 @@ public final class BackgroundUpgrade implements JobSource {
     }
 
     private void runJob(TableDescriptor table, Schema schema, String phase, Runnable work) {
-        String description = subject(table) + " of " + table.schema() + "." + table.name();
-        jobs.run(
-                new JobSpec(JobSpec.Kind.CONVERSION, description, schema.databaseOid(), 0),
-                job -> {
-                    job.report(phase, 0, 0);
-                    work.run();
-                    return true;
-                });
+        sessions.runJob(subject(table), table, schema, phase, work);
     }
 
     private void requireSpace(TableDescriptor table, Schema schema) {
@@ -300,30 +250,9 @@ public final class BackgroundUpgrade implements JobSource {
         }
     }
 
-    /// Runs as the table's owner, because a partition key or an index may call a user's function.
-    private void asOwner(TableDescriptor table, Schema schema, Consumer<DdlSession> change) {
-        RoleDescriptor owner =
-                Check.present(
-                        RoleDirectory.find(schema, Acls.owner(schema, table.oid())),
-                        "an owner is a role");
-        Promise<Boolean> ended = new Promise<>();
-        try {
-            sessions.changeSchema(
-                    owner,
-                    schema.databaseOid(),
-                    session ->
-                            env.tasks()
-                                    .start(
-                                            "table-upgrade-watch",
-                                            Cancellation.shared(env, () -> watch(session, ended))),
-                    change);
-        } finally {
-            ended.complete(true);
-        }
-    }
-
     private void convert(TableDescriptor table, Schema schema) {
-        asOwner(table, schema, session -> PartitionUpgrade.runUnattended(table.oid(), session));
+        sessions.changeSchema(
+                table, schema, session -> PartitionUpgrade.runUnattended(table.oid(), session));
         Catalog after = schemas.catalog();
         for (TablePart part : TablePart.of(table)) {
             TableDescriptor partition = after.table(part.oid());
@@ -334,40 +263,6 @@ public final class BackgroundUpgrade implements JobSource {
         if (after.table(table.oid()) != null) {
             Events.info(env, "upgrade", describe(table, schema) + " have their own storage now");
         }
-    }
-
-    /// Cancels the session with its job, or some time after the first other session has waited for it.
-    private void watch(Session session, Promise<Boolean> ended) {
-        try {
-            while (!blocksAnother(session.processId())) {
-                if (ended.await(env, WATCH_NANOS) != null) {
-                    return;
-                }
-            }
-            ended.await(env, STALL_NANOS_MAX - WATCH_NANOS);
-        } catch (QuorateException error) {
-            if (!Cancellation.isCauseOf(error)) {
-                throw error;
-            }
-        }
-        while (!ended.isDone()) {
-            session.cancel();
-            env.tasks().sleepNanos(WATCH_NANOS);
-        }
-    }
-
-    private boolean blocksAnother(int processId) {
-        List<LockListing.Lock> all = locks.list().locks();
-        Set<LockTag> own =
-                all.stream()
-                        .filter(lock -> lock.session() == processId)
-                        .map(LockListing.Lock::tag)
-                        .collect(Collectors.toSet());
-        return all.stream()
-                .anyMatch(lock ->
-                        !lock.isGranted()
-                                && own.contains(lock.tag())
-                                && locks.blockingSessions(lock.session()).contains(processId));
     }
 
     private void report(Pending failed, Schema schema, String reason) {

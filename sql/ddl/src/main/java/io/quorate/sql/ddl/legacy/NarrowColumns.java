@@ -54,10 +54,6 @@ final class NarrowColumns {
 
     /// Whether the table has the types of a parent, or was created with something that CREATE TABLE AS cannot give it.
     private static boolean isDeclared(TableDescriptor table) {
-        // An index or primary key that is added later gets a storage number.
-        boolean hasOriginalKey =
-                table.indexes().stream()
-                        .anyMatch(index -> index.storage() == 0 && !index.columnIds().isEmpty());
         boolean hasConstraintOrDefault =
                 !table.checks().isEmpty()
                         || !table.foreignKeys().isEmpty()
@@ -66,7 +62,7 @@ final class NarrowColumns {
                                         column -> column.notNull() || column.defaultSql() != null);
         return table.hasPartitionKey()
                 || !table.inheritance().parents().isEmpty()
-                || hasOriginalKey
+                || table.hasOriginalKey()
                 || (hasConstraintOrDefault && table.version() <= VERSION_AS_CREATED);
     }
 

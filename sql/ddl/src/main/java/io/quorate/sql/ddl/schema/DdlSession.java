@@ -29,6 +29,7 @@ import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +119,9 @@ public interface DdlSession {
 
     /// Runs work with another role's privileges.
     void actAs(long role, Runnable work);
+
+    /// Runs work with another value of a setting.
+    <T> T withSetting(String name, String value, Supplier<T> work);
 
     /// Sets the hidden columns of the table's rows.
     Consumer<@Nullable Object[]> hiddenColumns(TableDescriptor table);

@@ -158,10 +158,6 @@ final class ConcurrentStatements {
         }
     }
 
-    void resume(long table) {
-        indexes().resume(table);
-    }
-
     private @Nullable String drop(ObjectStatement.Drop drop) {
         if (drop.names().size() > 1 || drop.cascade()) {
             warn("0A000", "with CASCADE or several indexes");

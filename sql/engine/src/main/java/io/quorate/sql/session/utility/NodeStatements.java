@@ -12,7 +12,9 @@ import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.ddl.legacy.ComputedDataUpgrade;
 import io.quorate.sql.ddl.region.TableReplicas;
+import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.state.SessionScope;
@@ -69,11 +71,14 @@ final class NodeStatements {
 
     private final Env env;
     private final ClusterMeta meta;
+    private final SchemaManager schemas;
     private final ActiveTransaction active;
     private final TransactionBlock block;
     private final VisibleSchema visibleSchema;
 
-    NodeStatements(Env env, ClusterMeta meta, SessionTransaction transactions) {
+    NodeStatements(
+            Env env, ClusterMeta meta, SchemaManager schemas, SessionTransaction transactions) {
+        this.schemas = schemas;
         this.env = env;
         this.meta = meta;
         active = transactions.active();
@@ -111,6 +116,9 @@ final class NodeStatements {
             List<String> problems = new ArrayList<>(diagnosis.problems(node.id(), host));
             if (offsets != null) {
                 problems.addAll(offsets.problems());
+            }
+            if (node.id().equals(env.node())) {
+                problems.addAll(ComputedDataUpgrade.problemsIn(schemas.leases().current()));
             }
             rows.add(
                     new @Nullable Object[] {

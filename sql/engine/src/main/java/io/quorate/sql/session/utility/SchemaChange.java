@@ -512,6 +512,11 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     @Override
+    public <T> T withSetting(String name, String value, Supplier<T> work) {
+        return session.settings().during(name, value, work);
+    }
+
+    @Override
     public String setting(String name) {
         return session.settings().require(name);
     }

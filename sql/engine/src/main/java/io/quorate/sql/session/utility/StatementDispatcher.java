@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
+import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.region.RegionListing;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.restore.Flashback;
@@ -110,7 +111,9 @@ public final class StatementDispatcher implements ClientStatements {
         cursors = new CursorStatements(session, portals, memory, openCursors);
         prepared = new PrepareStatements(session, planner, runner, named);
         explanations = new Explanations(session, portals, cachedPlans, prepared, services.env());
-        nodes = new NodeStatements(services.env(), services.meta(), transactions);
+        nodes =
+                new NodeStatements(
+                        services.env(), services.meta(), services.schemas(), transactions);
         copies = new CopyStatements(session, planner, runner, services.jobs());
         calls = new CallStatements(functions, planner, runner);
         audit = DdlAudit.attach(services.logSettings(), session);
@@ -182,9 +185,9 @@ public final class StatementDispatcher implements ClientStatements {
                 : new UtilityPortal(handle, () -> run(handle, values));
     }
 
-    /// Continues the index jobs that a dead node left on a table.
-    public void resumeIndexJobs(long table) {
-        concurrent(schemaChange(runner.beginUtility())).resume(table);
+    /// Runs schema work that commits its own steps.
+    public void runSteps(Consumer<JobSession> steps) {
+        steps.accept(schemaChange(runner.beginUtility()));
     }
 
     /// Runs a schema change that has no SQL form, as a statement of the session's transaction.
