@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import io.quorate.server.status.ClusterStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -35,6 +36,7 @@ class UpgradeTest {
     private static final Path THIRD = Path.of("src/test/resources/upgrade/0.3.0");
     private static final Path FOURTH = Path.of("src/test/resources/upgrade/0.4.0");
     private static final Path FIFTH = Path.of("src/test/resources/upgrade/0.5.0");
+    private static final Path FLOATS = Path.of("src/test/resources/upgrade/0.4.0-floats");
     private static final String INCLUDE = "\\ir ";
     private static final String CONNECT = "\\connect ";
 
@@ -147,6 +149,71 @@ class UpgradeTest {
             readsAsRecorded(SECOND, cluster, 0);
             awaitOwnStorage(cluster, "quorate", "sales");
             servesObjectsOfSecondFixture(SECOND, cluster);
+        }
+    }
+
+    @Test
+    void textOfFloatsInOldDataIsReindexedOrNamed(@TempDir Path data) throws Exception {
+        unpack(FLOATS.resolve("data.zip"), data);
+        try (LocalCluster cluster = start(data)) {
+            mendsTextOfFloats(cluster);
+        }
+    }
+
+    @Test
+    void textOfFloatsInAnOldBackupIsReindexedOrNamed(@TempDir Path data, @TempDir Path backups)
+            throws Exception {
+        unpack(FLOATS.resolve("backup.zip"), backups);
+        try (LocalCluster cluster = start(data)) {
+            command("restore", backups, cluster);
+            mendsTextOfFloats(cluster);
+        }
+    }
+
+    private static void mendsTextOfFloats(LocalCluster cluster) throws IOException, SQLException {
+        String search =
+                "SELECT count(*) FROM indexed WHERE v::text = ANY (ARRAY(SELECT v::text FROM hashed))";
+        try (Connection connection = connect(cluster, 1)) {
+            execute(connection, "SET enable_seqscan = off");
+            assertThat(query(connection, search)).containsExactly("200");
+
+            List<String> problems = awaitProblems(connection, 2);
+            readsAsRecorded(FLOATS, cluster, 2);
+            assertThat(query(connection, "EXPLAIN " + search))
+                    .anyMatch(line -> line.contains("indexed_v_idx"));
+            assertThat(query(connection, search)).containsExactly("200");
+            assertThat(
+                            query(
+                                    connection,
+                                    "INSERT INTO indexed TABLE indexed ON CONFLICT DO NOTHING RETURNING v"))
+                    .isEmpty();
+
+            assertThat(problems.get(0)).contains("stored column h of table public.hashed");
+            assertThat(problems.get(1)).contains("violate its check checked_check");
+            assertThat(query(connection, problems.get(1).split("`", -1)[1])).hasSize(40);
+            execute(
+                    connection,
+                    problems.get(0).split("`", -1)[1],
+                    "UPDATE checked SET s = v::text",
+                    "REINDEX TABLE hashed",
+                    "ALTER TABLE checked ADD note text");
+            awaitProblems(connection, 0);
+            checksTables(connection);
+        }
+    }
+
+    private static List<String> awaitProblems(Connection connection, int count)
+            throws SQLException {
+        for (int looks = 0; ; looks++) {
+            List<String> problems =
+                    ClusterStatus.read(connection).problems().stream()
+                            .filter(problem -> problem.startsWith("in database"))
+                            .toList();
+            if (problems.size() == count) {
+                return problems;
+            }
+            assertThat(looks).as("looks at %s", problems).isLessThan(600);
+            execute(connection, "SELECT pg_sleep(0.2)");
         }
     }
 

@@ -1,0 +1,1 @@
+SELECT count(DISTINCT v), count(DISTINCT h), count(DISTINCT s) FROM indexed JOIN hashed USING (v) JOIN checked USING (v);
