@@ -10,7 +10,6 @@ import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.internal.trace.LockWait;
 import io.quorate.sql.internal.trace.Origin;
 import io.quorate.sql.row.Keys;
@@ -50,10 +49,8 @@ record Erasure(List<Name> names, List<Long> oids, List<ByteSlice> prefixes) {
         for (TableDescriptor table : Hierarchy.withPartitions(root, schema)) {
             names.add(new Name(schema.database().name(), table.schema(), table.name()));
             oids.add(table.oid());
-            for (IndexDescriptor index : table.indexes()) {
-                oids.add(index.oid());
-                prefixes.add(Keys.ofIndex(table, index).start());
-            }
+            table.indexes().forEach(index -> oids.add(index.oid()));
+            prefixes.addAll(Keys.prefixesOf(table));
         }
         return new Erasure(names, oids, prefixes);
     }

@@ -243,6 +243,20 @@ class StoredHistoryTest {
     }
 
     @Test
+    void anErasureCoversTheKeysOfIndexRecords() {
+        Scenario.Connection admin = start();
+        admin.run("CREATE TABLE login (token text PRIMARY KEY, n int)");
+        admin.run("CREATE INDEX ON login (abs(n))");
+        admin.run("INSERT INTO login SELECT 's3cret' || g, g FROM generate_series(1, 20) g");
+        admin.run("ALTER TABLE login SPLIT AT RANDOM 3; UPDATE login SET n = n + 1");
+        pass(11);
+        assertThat(showingToken(admin)).contains(RANGES);
+
+        admin.run("ALTER TABLE login RENAME TO visit; SELECT quorate_erase_history('visit')");
+        assertThat(showingToken(admin)).isEmpty();
+    }
+
+    @Test
     void anErasureNeedsTheOwnerAndEveryNode() {
         Scenario.Connection client = start();
         client.run(
