@@ -14,6 +14,7 @@ import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.HeapSize;
 import io.quorate.txn.api.Transaction.LockedRow;
@@ -53,13 +54,20 @@ final class TargetRows implements AutoCloseable {
         if (only != null) {
             return lockFirst((PlanNode.IndexScan) plan, only, keySlot, mode, frame);
         }
-        boolean comesOnce =
-                plan instanceof PlanNode.TableScan || plan instanceof PlanNode.IndexScan;
-        return comesOnce
+        return returnsEachRowOnce(plan)
                         && frame.context().statement().isOptimistic()
                         && !frame.run().hasSeveralChanges()
                 ? new TargetRows(keySlot, frame.run().workspace(), frame.run().hold(input))
                 : lockTargets(plan, frame.run().hold(input), table, mode, frame, _ -> {});
+    }
+
+    /// Whether a plan is a scan that cannot repeat a row. A stale index entry leads to its row a
+    /// second time.
+    private static boolean returnsEachRowOnce(PlanNode plan) {
+        return plan instanceof PlanNode.TableScan
+                || (plan instanceof PlanNode.IndexScan scan
+                        && !IndexRecords.mayHaveStaleEntries(
+                                scan.table().table(), scan.access().index()));
     }
 
     /// Whether rows may be written while the plan is still read: it meets each once, in its table, and none has to be locked.

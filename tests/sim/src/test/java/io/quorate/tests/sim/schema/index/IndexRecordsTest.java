@@ -56,6 +56,16 @@ final class IndexRecordsTest {
         assertThat(client.query("INSERT INTO t VALUES (3, 3, 1)")).isEqualTo("ERROR 23505");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"UPDATE t SET note = 'x'", "DELETE FROM t"})
+    void rowWithAStaleEntryIsChangedOnce(String change) {
+        Connection client = connectAtVersion5();
+        client.run("CREATE INDEX ON t (owner, f(n)); " + FUNCTION.formatted("n + 10"));
+        client.run("UPDATE t SET n = 5 WHERE id = 1");
+
+        assertThat(client.query(change + " WHERE owner = 1 RETURNING id")).isEqualTo("1");
+    }
+
     @Test
     void vectorIndexLosesTheEntryOfADeletedRow() {
         Connection client = scenario.connect(2);
