@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The routine calls of one session, and what they share.
 public final class SessionBodies implements Bodies {
-
     /// A delegate runs on a thread with a smaller stack.
     private static final int DELEGATE_DEPTH_MAX = 16;
 
@@ -138,7 +137,6 @@ public final class SessionBodies implements Bodies {
     }
 
     private Body enter(StatementContext caller, Body.Kind kind) {
-
         if (allowed == Allowed.NOTHING
                 || (innermost != null && innermost.depth() >= DELEGATE_DEPTH_MAX)) {
             session.transactions().starter().requireGateway();
