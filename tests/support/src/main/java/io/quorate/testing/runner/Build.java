@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -112,8 +113,11 @@ final class Build {
     }
 
     /// Waits for the end of the build, and prints its errors if it has failed.
-    boolean awaitSuccess(PrintStream out) throws IOException, InterruptedException {
-        if (maven.waitFor() == 0) {
+    boolean awaitSuccess(PrintStream out, CpuMeter meter) throws IOException, InterruptedException {
+        while (!maven.waitFor(Duration.ofSeconds(1))) {
+            meter.sample();
+        }
+        if (maven.exitValue() == 0) {
             return true;
         }
         new String(Files.readAllBytes(log), UTF_8)

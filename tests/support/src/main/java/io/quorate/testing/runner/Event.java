@@ -23,13 +23,19 @@ public record Event(Kind kind, List<String> fields) {
         DRAWN,
         /// The one seed that repeats the test's failure.
         BLAMED,
+        /// The class, the name and the milliseconds of the test whose result comes next.
+        TIMED,
+        /// The class of the exception behind the next failure, and whether it is a failed assertion.
+        THROWN,
+        /// One line of the stack trace of the next failure.
+        TRACE,
         /// None.
         PASSED,
         /// The test and the reason.
         SKIPPED,
         /// The test and the message. The runner appends the property that selects its seeds, or an empty text.
         FAILED,
-        /// The JVM's CPU time for the request, in milliseconds.
+        /// None. The request is over.
         DONE,
         /// The JVM's exit status. The runner adds this event itself.
         EXITED

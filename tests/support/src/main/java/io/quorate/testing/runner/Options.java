@@ -7,23 +7,27 @@ import java.util.List;
 /// The command line of `tests/run`.
 ///
 /// @param time how long the long tier runs
+/// @param shard the part of the selected classes that this machine runs
 /// @param modules the modules to test, or none for all
 /// @param tests the classes and methods to run, or none for all
 record Options(
         Tier tier,
         Duration time,
+        Shard shard,
         List<String> modules,
         List<String> tests,
         List<String> properties) {
     static final String USAGE =
             """
-            Usage: tests/run [quick | long MINUTES] [MODULE]... [CLASS[#METHOD]]... [-DNAME=VALUE]...
+            Usage: tests/run [quick | all | long MINUTES] [--shard K/N] [MODULE]... [CLASS[#METHOD]]... [-DNAME=VALUE]...
 
               tests/run                     the default tier, which must pass before a change lands
+              tests/run all --shard 2/4     the second quarter of the whole default tier
               tests/run quick sql/engine    unit tests and recorded scripts, of all modules or some
               tests/run long 60             slow suites and new seeds; resumes where it stopped
               tests/run long 0              lists what the long tier has not run since which commit
               tests/run BankSimTest -Dquorate.seed=7
+              tests/run 'BankSimTest#money*'
 
             See docs/internals/running-tests.md.\
             """;
@@ -43,6 +47,8 @@ record Options(
         if (words.indexOf("quick") == 0) {
             tier = Tier.QUICK;
             words.removeFirst();
+        } else if (words.indexOf("all") == 0) {
+            words.removeFirst();
         } else if (words.indexOf("long") == 0) {
             tier = Tier.LONG;
             words.removeFirst();
@@ -50,6 +56,16 @@ record Options(
                 throw new IllegalArgumentException("long needs a number of minutes\n" + USAGE);
             }
             time = Duration.ofMinutes(Long.parseLong(words.removeFirst()));
+        }
+        Shard shard = Shard.WHOLE;
+        int flag = words.indexOf("--shard");
+        if (flag >= 0) {
+            if (tier == Tier.LONG) {
+                throw new IllegalArgumentException(
+                        "long takes no --shard, because each machine draws its own seeds");
+            }
+            words.remove(flag);
+            shard = Shard.parse(flag < words.size() ? words.remove(flag) : "");
         }
         List<String> modules = new ArrayList<>();
         List<String> tests = new ArrayList<>();
@@ -62,14 +78,14 @@ record Options(
                 properties.add(word);
             } else if (!named.isEmpty()) {
                 modules.addAll(named);
-            } else if (word.matches("([a-z]\\w*\\.)*[A-Z]\\w*(#\\w+)?")) {
+            } else if (word.matches("([a-z]\\w*\\.)*[A-Z]\\w*(#[\\w*]+)?")) {
                 tests.add(word);
             } else {
                 throw new IllegalArgumentException(
                         word + " is neither a module with tests nor a test class\n" + USAGE);
             }
         }
-        return new Options(tier, time, modules, tests, properties);
+        return new Options(tier, time, shard, modules, tests, properties);
     }
 
     boolean isWholeDefaultTier() {

@@ -1,33 +1,62 @@
 package io.quorate.testing.runner;
 
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Prints a line for each suite as it ends, and the summary of a run.
+/// Prints a line for each suite as it ends, and the summary of a run. Also writes the results as JUnit XML, and their times as a table.
 final class Report {
     private static final int SLOWEST = 10;
 
     private final PrintStream out;
+    private final Path timesFile;
+    private final Path xmlFolder;
     private final long startNanos = System.nanoTime();
     private final List<Result> results = new ArrayList<>();
+    private final StringBuilder times =
+            new StringBuilder("module\tclass\tproperties\tstatus\twall_seconds\tcpu_seconds\n");
+    private final Map<String, Duration> cpuTimeByModule = new TreeMap<>();
 
-    Report(PrintStream out) {
+    Report(PrintStream out, Path timesFile, Path xmlFolder) {
         this.out = out;
+        this.timesFile = timesFile;
+        this.xmlFolder = xmlFolder;
     }
 
     void progress(String text) {
-        Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
+        Duration time = elapsed();
         out.printf("%3d:%02d %s%n", time.toMinutes(), time.toSecondsPart(), text);
     }
 
-    synchronized void add(Result result) {
+    /// Records all that came before the first test as the module `build`.
+    synchronized void addBuild(Duration cpuTime) throws IOException {
+        addTimes("build", List.of("", "", "passed"), elapsed(), cpuTime);
+    }
+
+    synchronized void add(Result result) throws IOException {
         results.add(result);
         progress("%-10s %s".formatted(result.status(), timed(result)));
+        Suite suite = result.suite();
+        addTimes(
+                suite.module().name(),
+                List.of(suite.name(), String.join(" ", suite.properties()), result.status()),
+                result.time(),
+                result.cpuTime());
+        JunitXml.write(
+                xmlFolder,
+                results.stream()
+                        .filter(each -> each.suite().className().equals(suite.className()))
+                        .toList());
     }
 
     synchronized boolean hasFailures() {
@@ -41,6 +70,7 @@ final class Report {
                         .sorted(Comparator.comparing(Result::time).reversed())
                         .limit(SLOWEST)
                         .map(Report::timed));
+        section("CPU time, with child processes", cpuTimes());
         section(
                 "Stopped before their end",
                 results.stream().filter(result -> !result.isFinished()).map(Report::timed));
@@ -57,6 +87,37 @@ final class Report {
                 all(Event.Kind.SKIPPED).count());
     }
 
+    private Duration elapsed() {
+        return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+
+    private void addTimes(String module, List<String> columns, Duration time, Duration cpuTime)
+            throws IOException {
+        cpuTimeByModule.merge(module, cpuTime, Duration::plus);
+        times.append(
+                String.format(
+                        Locale.ROOT,
+                        "%s\t%s\t%.2f\t%.2f\n",
+                        module,
+                        String.join("\t", columns),
+                        seconds(time),
+                        seconds(cpuTime)));
+        Files.writeString(timesFile, times);
+    }
+
+    private Stream<String> cpuTimes() {
+        Duration total = cpuTimeByModule.values().stream().reduce(Duration.ZERO, Duration::plus);
+        return Stream.concat(
+                        cpuTimeByModule.entrySet().stream()
+                                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder())),
+                        Stream.of(Map.entry("total", total)))
+                .map(row -> "%7.1f s  %s".formatted(seconds(row.getValue()), row.getKey()));
+    }
+
+    private static double seconds(Duration time) {
+        return time.toMillis() / 1e3;
+    }
+
     private static Stream<String> failures(Result result) {
         return result.all(Event.Kind.FAILED).stream()
                 .map(failure ->
@@ -68,12 +129,9 @@ final class Report {
     }
 
     private static String timed(Result result) {
-        String cpu =
-                result.all(Event.Kind.DONE).stream()
-                        .map(done -> ", CPU %.1f s".formatted(Long.parseLong(done.field(0)) / 1e3))
-                        .collect(Collectors.joining());
-        return "%s (%.1f s%s)"
-                .formatted(result.suite().title(), result.time().toMillis() / 1e3, cpu);
+        return "%s (%.1f s, CPU %.1f s)"
+                .formatted(
+                        result.suite().title(), seconds(result.time()), seconds(result.cpuTime()));
     }
 
     private Stream<Event> all(Event.Kind kind) {

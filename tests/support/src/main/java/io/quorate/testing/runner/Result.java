@@ -8,8 +8,15 @@ import java.util.stream.Collectors;
 
 /// What a suite reported.
 ///
+/// @param cpuTime that of its JVM and of the processes that the JVM started
 /// @param isFinished false if the run's time ended first
-record Result(Suite suite, List<Event> events, Duration time, boolean isFinished, Path log) {
+record Result(
+        Suite suite,
+        List<Event> events,
+        Duration time,
+        Duration cpuTime,
+        boolean isFinished,
+        Path log) {
     List<Event> all(Event.Kind kind) {
         return events.stream().filter(event -> event.kind() == kind).toList();
     }

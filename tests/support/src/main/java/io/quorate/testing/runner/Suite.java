@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /// A unit of work: one test class or method, in a JVM with the given system properties.
 ///
-/// @param name `CLASS` or `CLASS#METHOD`, with the package
+/// @param name `CLASS` or `CLASS#METHOD`, with the package. A `*` in the method matches any text.
 /// @param knownTime what its annotations say that it needs, or zero
 record Suite(TestModule module, String name, List<String> properties, Duration knownTime) {
     static final String LONG_FORM = "-Dquorate.full=true";
@@ -49,6 +49,10 @@ record Suite(TestModule module, String name, List<String> properties, Duration k
                                 properties,
                                 knownTime))
                 : Optional.empty();
+    }
+
+    String className() {
+        return name.split("#", 2)[0];
     }
 
     String title() {

@@ -39,7 +39,7 @@ final class SuiteProgress {
                 events.add(event);
                 isFinished = true;
             }
-            case FOUND, PASSED, SKIPPED -> events.add(event);
+            case FOUND, TIMED, THROWN, TRACE, PASSED, SKIPPED -> events.add(event);
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 
@@ -20,11 +21,12 @@ public final class TestRunner {
 
     private final Path checkout = Path.of("").toAbsolutePath();
     private final Path logs = checkout.resolve("target/test-logs");
+    private final Path xmlReports = checkout.resolve("target/test-reports");
     private final FailedSeeds failedSeeds =
             new FailedSeeds(checkout.resolve("tests/failed-seeds.txt"));
     private final int processors = Runtime.getRuntime().availableProcessors();
     private final PrintStream out = System.out;
-    private final Report report = new Report(out);
+    private final Report report = new Report(out, logs.resolve("times.tsv"), xmlReports);
     private final Options options;
 
     private TestRunner(List<String> arguments) throws IOException {
@@ -54,35 +56,47 @@ public final class TestRunner {
     }
 
     private boolean run() throws IOException, InterruptedException, ExecutionException {
-        try (Stream<Path> old = Files.list(Files.createDirectories(logs))) {
-            for (Path log : old.toList()) {
-                Files.delete(log);
-            }
-        }
+        createEmpty(logs);
+        createEmpty(xmlReports);
         Thread main = Thread.currentThread();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> endProcesses(main)));
         report.progress("building; the logs are in " + logs);
         Build build = new Build(checkout, options, logs.resolve("build.log"));
-        if (!build.awaitSuccess(out)) {
+        CpuMeter meter = new CpuMeter(ProcessHandle.current(), Optional.empty());
+        if (!build.awaitSuccess(out, meter)) {
             return false;
         }
         List<TestModule> modules = build.modules();
-        List<Suite> suites =
+        List<Suite> selected =
                 Suites.select(
                         Suites.discover(modules, options.tags()),
                         options.tests(),
                         options.properties());
+        List<Suite> suites =
+                options.shard()
+                        .select(
+                                Stream.concat(selected.stream(), repeatedSeeds(modules).stream())
+                                        .toList());
+        report.addBuild(meter.sample());
         report.progress("built; " + suites.size() + " classes to run");
         // The hook also prints the summary of a run that is interrupted.
         Runtime.getRuntime().addShutdownHook(new Thread(report::printSummary));
         if (options.tier() == Options.Tier.LONG) {
             runForTheGivenTime(suites);
         } else {
-            runOnce(Stream.concat(suites.stream(), repeatedSeeds(modules).stream()).toList());
+            runOnce(suites);
         }
 
         report.progress("done");
         return !report.hasFailures();
+    }
+
+    private static void createEmpty(Path folder) throws IOException {
+        try (Stream<Path> old = Files.list(Files.createDirectories(folder))) {
+            for (Path file : old.toList()) {
+                Files.delete(file);
+            }
+        }
     }
 
     /// After an interrupt this makes the workers fail, which the main thread then reports in one line.

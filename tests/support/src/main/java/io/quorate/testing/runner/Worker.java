@@ -27,6 +27,10 @@ final class Worker implements AutoCloseable {
     private final BlockingQueue<String> output = new LinkedBlockingQueue<>();
     private final Thread shutdownHook = new Thread(this::stop);
     private final Process process;
+    private final CpuMeter meter;
+
+    /// The CPU time of the suites that have ended. The first includes the start of the JVM.
+    private Duration cpuTimeReported = Duration.ZERO;
 
     /// After a failure, the archive for the logs that node processes have left in temporary folders.
     private volatile Optional<Path> nodeLogs = Optional.empty();
@@ -54,6 +58,7 @@ final class Worker implements AutoCloseable {
                         .redirectErrorStream(true);
         builder.environment().put("QUORATE_JAVA_OPTS", module.nodeOptions());
         process = builder.start();
+        meter = new CpuMeter(process.toHandle(), Optional.of(temporary.toRealPath()));
         Runtime.getRuntime().addShutdownHook(shutdownHook);
         Thread.ofPlatform().daemon().start(this::readOutput);
     }
@@ -86,11 +91,20 @@ final class Worker implements AutoCloseable {
                 }
                 if (since(lastListingNanos).toSeconds() >= 1) {
                     listDescendants();
+                    meter.sample();
                 }
             }
         }
+        Duration cpuTime = meter.sample().minus(cpuTimeReported);
+        cpuTimeReported = cpuTimeReported.plus(cpuTime);
         Result result =
-                new Result(suite, progress.events(), since(start), progress.isFinished(), log);
+                new Result(
+                        suite,
+                        progress.events(),
+                        since(start),
+                        cpuTime,
+                        progress.isFinished(),
+                        log);
         if (result.hasFailed()) {
             nodeLogs = Optional.of(Path.of(log + ".tar"));
         }

@@ -8,8 +8,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.platform.engine.FilterResult;
@@ -29,8 +33,11 @@ public final class Execution implements TestExecutionListener {
     /// Keeps an event short enough for one atomic write to a pipe.
     private static final int MESSAGE_CHARS_MAX = 600;
 
+    private static final int TRACE_LINES_MAX = 200;
+
     private final PrintStream out = System.out;
     private final String className;
+    private final Map<TestIdentifier, Long> startNanos = new HashMap<>();
     private boolean hasMethodRunATest;
     private Duration cpuAtLastResult = cpuTime();
 
@@ -61,12 +68,9 @@ public final class Execution implements TestExecutionListener {
     }
 
     private void run(String tags, String method) {
-
-        Duration before = cpuTime();
+        String pattern = method.isEmpty() ? ".*" : method.replace("*", ".*");
         PostDiscoveryFilter named =
-                test ->
-                        FilterResult.includedIf(
-                                method.isEmpty() || method.equals(methodOf(test.getSource())));
+                test -> FilterResult.includedIf(methodOf(test.getSource()).matches(pattern));
         LauncherFactory.create()
                 .execute(
                         LauncherDiscoveryRequestBuilder.request()
@@ -74,11 +78,12 @@ public final class Execution implements TestExecutionListener {
                                 .filters(TagFilter.includeTags(tags), named)
                                 .build(),
                         this);
-        report(Event.Kind.DONE, Long.toString(cpuTime().minus(before).toMillis()));
+        report(Event.Kind.DONE);
     }
 
     @Override
     public void executionStarted(TestIdentifier test) {
+        startNanos.put(test, System.nanoTime());
         if (isMethod(test)) {
             hasMethodRunATest = false;
             report(Event.Kind.STARTED, nameOf(test));
@@ -88,6 +93,7 @@ public final class Execution implements TestExecutionListener {
 
     @Override
     public void executionSkipped(TestIdentifier test, String reason) {
+        reportTime(test);
         report(Event.Kind.SKIPPED, nameOf(test), shortened(reason));
     }
 
@@ -96,6 +102,7 @@ public final class Execution implements TestExecutionListener {
         switch (result.getStatus()) {
             case SUCCESSFUL -> {
                 if (test.isTest()) {
+                    reportTime(test);
                     report(Event.Kind.PASSED);
                     Duration before = cpuAtLastResult;
                     cpuAtLastResult = cpuTime();
@@ -105,6 +112,7 @@ public final class Execution implements TestExecutionListener {
                             methodOf(test.getSource()),
                             shortened(test.getDisplayName()));
                 } else if (isMethod(test) && !hasMethodRunATest) {
+                    reportTime(test);
                     report(
                             Event.Kind.FAILED,
                             nameOf(test),
@@ -116,6 +124,8 @@ public final class Execution implements TestExecutionListener {
                             test, result.getThrowable().map(Throwable::getMessage).orElse(""));
             case FAILED -> {
                 String cause = result.getThrowable().map(Throwable::toString).orElse("");
+                reportTime(test);
+                result.getThrowable().ifPresent(this::reportException);
                 report(
                         Event.Kind.FAILED,
                         nameOf(test),
@@ -124,9 +134,36 @@ public final class Execution implements TestExecutionListener {
                 result.getThrowable().ifPresent(error -> error.printStackTrace(out));
             }
         }
+        startNanos.remove(test);
         if (isMethod(test)) {
             report(Event.Kind.ENDED);
         }
+    }
+
+    private void reportTime(TestIdentifier test) {
+        long now = System.nanoTime();
+        String method = methodOf(test.getSource());
+        String name = isMethod(test) ? method : (method + " " + test.getDisplayName()).strip();
+        report(
+                Event.Kind.TIMED,
+                test.getSource().orElse(null) instanceof MethodSource source
+                        ? source.getClassName()
+                        : className,
+                shortened(name),
+                "" + Duration.ofNanos(now - startNanos.getOrDefault(test, now)).toMillis());
+    }
+
+    private void reportException(Throwable error) {
+        report(
+                Event.Kind.THROWN,
+                error.getClass().getName(),
+                "" + (error instanceof AssertionError));
+        StringWriter trace = new StringWriter();
+        error.printStackTrace(new PrintWriter(trace));
+        trace.toString()
+                .lines()
+                .limit(TRACE_LINES_MAX)
+                .forEach(line -> report(Event.Kind.TRACE, shortened(line)));
     }
 
     /// Whether this is a whole method, and not a class or one of the tests that a method makes.

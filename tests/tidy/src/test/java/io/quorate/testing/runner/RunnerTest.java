@@ -14,18 +14,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.xpath.XPath;
+import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.w3c.dom.Document;
 
 class RunnerTest {
     private static final Duration DAY = Duration.ofDays(1);
@@ -39,9 +47,13 @@ class RunnerTest {
 
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
     private final PrintStream out = new PrintStream(printed, true, UTF_8);
-    private final Report report = new Report(out);
+    private final Path directory;
+    private final Report report;
 
-    @TempDir private Path directory;
+    RunnerTest(@TempDir Path directory) {
+        this.directory = directory;
+        report = new Report(out, directory.resolve("times.tsv"), directory);
+    }
 
     @EnabledIfSystemProperty(named = "samples", matches = "on")
     static class Sample {
@@ -68,6 +80,18 @@ class RunnerTest {
             System.exit((int) Seeds.single(0));
         }
 
+        @Test
+        @LongTier
+        void throwsMarkup() {
+            throw new IllegalStateException("<a href=\"&\"> \0 ]]>");
+        }
+
+        @Test
+        @LongTier
+        void startsABusyChild() throws Exception {
+            new ProcessBuilder("bash", "-c", CpuMeterTest.BUSY).start().waitFor();
+        }
+
         @TestFactory
         @LongTier
         List<DynamicTest> makesNothing() {
@@ -81,6 +105,76 @@ class RunnerTest {
                 .contains("#skips: for a reason", "#failsOnce'\n", "Slowest classes")
                 .endsWith("2 passed, 1 failed, 1 skipped\n");
         assertThat(report.hasFailures()).isTrue();
+    }
+
+    @Test
+    void aClassHasOneXmlReportWithAllItsRuns() throws Exception {
+        String sample = Sample.class.getName();
+        Suite otherSeed = suite(sample + "#failsOnce").withProperties(List.of("-Dquorate.seed=5"));
+        List<Suite> suites =
+                Stream.of("#skips", "#failsOnce", "#throwsMarkup", "#exits")
+                        .map(method -> suite(sample + method))
+                        .collect(Collectors.toCollection(ArrayList::new));
+        suites.addFirst(otherSeed);
+        run(List.of(Suite.LONG_FORM), DAY, suites);
+
+        Document xml =
+                DocumentBuilderFactory.newInstance()
+                        .newDocumentBuilder()
+                        .parse(directory.resolve("TEST-" + sample + ".xml").toFile());
+        XPath path = XPathFactory.newInstance().newXPath();
+        assertThat(path.evaluate("concat(/*/@tests, /*/@failures, /*/@errors, /*/@skipped)", xml))
+                .isEqualTo("7121");
+        assertThat(path.evaluate("count(/testsuite/testcase[@time >= 0])", xml)).isEqualTo("7");
+        assertThat(path.evaluate("sum(//testcase/@time) > 0", xml)).isEqualTo("true");
+        assertThat(path.evaluate("//testcase[1]/@classname", xml)).isEqualTo(sample);
+        assertThat(path.evaluate("//testcase[1]/@name", xml))
+                .isEqualTo("failsOnce [1] seed=5 -Dquorate.seed=5");
+        assertThat(path.evaluate("//*[@name='skips']/skipped/@message", xml))
+                .isEqualTo("for a reason");
+        assertThat(path.evaluate("//*[@name='failsOnce [2] seed=1']/failure", xml))
+                .contains("Sample.failsOnce(RunnerTest.java:", "Repeat: tests/run ");
+        assertThat(path.evaluate("//*[@name='throwsMarkup']/error/@message", xml))
+                .endsWith("<a href=\"&\"> ? ]]>");
+        assertThat(path.evaluate("//*[@name='exits']/error/@message", xml)).contains("exited");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theTimesOfAClassIncludeItsChildProcesses() throws Exception {
+        report.addBuild(Duration.ofHours(1));
+        String summary = run(List.of(Suite.LONG_FORM), DAY, "#skips", "#startsABusyChild");
+        assertThat(summary).containsPattern("3600.0 s  build\n.* s  samples\n +36.* s  total\n");
+        List<String> rows = Files.readAllLines(directory.resolve("times.tsv"));
+        assertThat(rows).hasSize(4);
+        String[] last = rows.getLast().split("\t", -1);
+        assertThat(last).startsWith("samples", Sample.class.getName() + "#startsABusyChild");
+        assertThat(1e3 * Double.parseDouble(last[5])).isGreaterThan(0.9 * CpuMeterTest.BUSY_MILLIS);
+    }
+
+    @Test
+    void aStarInAMethodMatchesAnyText() throws Exception {
+        assertThat(Options.parse(List.of("A#s*p*"), List.of()).tests()).containsExactly("A#s*p*");
+        assertThat(run(List.of(), DAY, "#s*p*", "#kip*"))
+                .contains("no test of this tier has that name")
+                .endsWith("0 passed, 1 failed, 1 skipped\n");
+    }
+
+    @Test
+    void theShardsTogetherHaveEachSuiteOnce() {
+        List<Suite> suites = IntStream.range(0, 10).mapToObj(i -> suite("T" + i)).toList();
+        for (int count : List.of(1, 3, 10, 11)) {
+            List<Suite> dealt = new ArrayList<>();
+            for (int number = 1; number <= count; number++) {
+                Options options =
+                        Options.parse(List.of("all", "--shard", number + "/" + count), List.of());
+                assertThat(options.isWholeDefaultTier()).as("runs the failed seeds").isTrue();
+                List<Suite> shard = options.shard().select(suites);
+                assertThat(shard).hasSizeBetween(10 / count, Math.ceilDiv(10, count));
+                dealt.addAll(shard);
+            }
+            assertThat(dealt).containsExactlyInAnyOrderElementsOf(suites);
+        }
     }
 
     @Test
@@ -163,7 +257,20 @@ class RunnerTest {
 
     @Test
     void wrongArgumentsAreRefused() {
-        for (String line : List.of("long", "long soon", "quik", "sql/engin", "--fast")) {
+        for (String line :
+                List.of(
+                        "long",
+                        "long soon",
+                        "quik",
+                        "sql/engin",
+                        "--fast",
+                        "--shard",
+                        "--shard 0/2",
+                        "--shard 3/2",
+                        "--shard 1/2 --shard 2/2",
+                        "long 5 --shard 1/2",
+                        "quick all",
+                        "A*")) {
             assertThatIllegalArgumentException()
                     .as(line)
                     .isThrownBy(
@@ -212,7 +319,8 @@ class RunnerTest {
 
     private Suite runNext(Schedule schedule, Event outcome) throws IOException {
         Suite suite = schedule.next(Optional.empty()).orElseThrow();
-        schedule.finish(new Result(suite, List.of(outcome), Duration.ZERO, true, directory));
+        schedule.finish(
+                new Result(suite, List.of(outcome), Duration.ZERO, Duration.ZERO, true, directory));
         return suite;
     }
 
