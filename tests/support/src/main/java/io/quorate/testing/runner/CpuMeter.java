@@ -59,9 +59,8 @@ final class CpuMeter {
         previous.forEach((pid, usage) -> {
             if (!current.containsKey(pid)) {
                 long ancestor = usage.parent();
-                while (!current.containsKey(ancestor)
-                        && previous.get(ancestor) instanceof Usage up) {
-                    ancestor = up.parent();
+                while (!current.containsKey(ancestor) && previous.containsKey(ancestor)) {
+                    ancestor = previous.get(ancestor).parent();
                 }
                 counted.merge(ancestor, usage.ownMillis() + usage.reapedMillis(), Long::sum);
             }
