@@ -10,11 +10,13 @@ import java.nio.file.Path;
 /// A release that upgrades node by node: the installation that a system property names, or else one built from
 /// the git history.
 public enum Release {
-    V0_5_0("e15b756d", 5, "quorate.release");
+    V0_5_0("e15b756dd880ae35b91b9a0a6373e31eb3cab534", 5, "quorate.release");
 
     private static final Path CHECKOUT = Path.of("../..");
 
+    /// The whole hash, because `git fetch` takes no abbreviation.
     private final String commit;
+
     private final int clusterVersion;
     private final String property;
 
@@ -47,11 +49,12 @@ public enum Release {
             Path archive = Files.createDirectories(sources()).resolve("sources.tar");
             assertThat(run(CHECKOUT, "git", "archive", "--output", archive.toString(), commit))
                     .withFailMessage(
-                            "the git history lacks "
-                                    + commit
-                                    + "; fetch it, or give -D"
-                                    + property
-                                    + "=DIR")
+                            """
+                            This test builds an earlier release, but git cannot read its commit; see %s.
+                            In a shallow clone, run: git fetch --depth=1 origin %s
+                            Or name an installation of that release with -D%s=DIR\
+                            """,
+                            log(), commit, property)
                     .isTrue();
             Subprocess.run("tar", "-xf", archive.toString(), "-C", sources().toString());
             assertThat(
@@ -94,6 +97,6 @@ public enum Release {
 
     /// Kept between runs.
     private Path sources() {
-        return Path.of("target", "release-" + commit).toAbsolutePath();
+        return Path.of("target", "release-" + commit.substring(0, 8)).toAbsolutePath();
     }
 }
