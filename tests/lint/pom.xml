@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>quorate-tests-lint</artifactId>
-  <description>The formatter, Error Prone and NullAway over the sources and tests of all modules.</description>
+  <description>The formatter, Error Prone and NullAway over the sources and tests of all modules, and the linters of scripts.</description>
 
   <properties>
     <!-- The tools use the compiler's internals, whose assertions are slow. -->

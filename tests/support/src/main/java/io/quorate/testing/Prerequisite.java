@@ -32,6 +32,10 @@ public enum Prerequisite {
     CHROMIUM,
     CC,
     SPIN,
+    SHELLCHECK,
+    RUFF,
+    BIOME,
+    ACTIONLINT,
     MOUNT,
     COMPOSE;
 

@@ -18,7 +18,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs Error Prone on sources and tests, and NullAway on sources. The short form checks [changed][Sources#changed] files against
+/// Runs Error Prone on sources and tests, and NullAway on sources. The short form checks [changed][Sources#changed()] files against
 /// the classes of the build.
 @Scaled
 class ErrorProneTest {
@@ -51,7 +51,7 @@ class ErrorProneTest {
                 .doesNotContain("[NullAway]");
     }
 
-    private static List<Path> filesIn(String folder) throws IOException, InterruptedException {
+    private static List<Path> filesIn(String folder) throws IOException {
         Sources sources = new Sources(Sources.CHECKOUT);
         List<Path> roots = modules().stream().map(module -> module.resolve(folder)).toList();
         return (Tier.isLong() ? sources.all() : sources.changed())

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// google-java-format, AOSP style. `-Dtidy.fix=true` rewrites what differs. The short form checks
-/// [changed][Sources#changed] files.
+/// [changed][Sources#changed()] files.
 @Scaled
 class FormatTest {
     private static final boolean FIX = Boolean.getBoolean("tidy.fix");
@@ -30,7 +30,7 @@ class FormatTest {
                             .build());
 
     @Test
-    void everySourceIsFormatted() throws IOException, InterruptedException {
+    void everySourceIsFormatted() throws IOException {
         Sources sources = new Sources(Sources.CHECKOUT);
         List<Path> wrong = new ArrayList<>();
         for (Path file : Tier.isLong() ? sources.all() : sources.changed()) {

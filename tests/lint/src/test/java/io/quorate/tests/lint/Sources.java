@@ -1,7 +1,7 @@
 package io.quorate.tests.lint;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,83 +11,153 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
-/// Selects the Java files of a checkout that the linters read.
+/// Selects the files of a checkout that the linters read.
+///
+/// The file [#CHECKED] has a checksum of each file that needs no check. It stands in for a commit,
+/// which a shallow clone or an archive of the sources would lack.
 record Sources(Path root) {
     static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
+    static final String CHECKED = "tests/lint/checked.txt";
 
-    /// Names a commit whose files have all passed.
-    static final String CHECKED_COMMIT = "tests/lint/checked-commit.txt";
-
-    private static final String TOOL_VERSIONS =
-            "<(error-prone|nullaway|google-java-format).version>";
+    private static final String HEADER =
+            "# Generated; see docs/internals/running-tests.md. The checksums of a file and of its @Nullable declarations.";
+    private static final Set<String> SKIPPED_FOLDERS =
+            Set.of("target", ".git", "node_modules", ".venv");
+    private static final Pattern TOOL_VERSION =
+            Pattern.compile("<(error-prone|nullaway|google-java-format).version>.*");
     private static final String TOOL_OPTIONS = "tests/lint/error-prone.txt";
     private static final Pattern WORD = Pattern.compile("\\w+");
+    private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^\\s*//.*");
+    private static final Pattern DECLARATION_END = Pattern.compile("[;{}]");
+    private static final String NO_NULLABLE = "-";
 
+    /// Lists all Java files.
     List<Path> all() throws IOException {
-        List<Path> files = new ArrayList<>();
-        collect(root, files);
-        return files;
+        return files(Sources::isJava);
     }
 
-    /// The files that differ from the checked commit, and the main sources that name a class whose `@Nullable` lines have
-    /// changed. Without that commit, or with other versions or options of the tools, these are all files.
-    List<Path> changed() throws IOException, InterruptedException {
-        String commit = Files.readString(root.resolve(CHECKED_COMMIT)).strip();
-        if (!canRead(commit)
-                || !differing(commit, "--diff-filter=M", TOOL_OPTIONS).isEmpty()
-                || !differing(commit, "-G" + TOOL_VERSIONS, "pom.xml").isEmpty()) {
-            return all();
+    /// Lists the Java files that differ from the checked ones, and the main sources that name a
+    /// class whose `@Nullable` declarations have changed. With other versions or options of the
+    /// tools, these are all Java files.
+    List<Path> changed() throws IOException {
+        Set<String> checked = checkedLines();
+        List<Path> all = all();
+        if (!checked.contains(toolsLine())) {
+            return all;
         }
-        Set<String> unchanged = new HashSet<>(git("ls-tree", "-r", "--name-only", commit));
-        differing(commit, "--no-renames", "*.java").forEach(unchanged::remove);
-        Set<String> classes = new HashSet<>();
-        for (String file : differing(commit, "-G@Nullable", "*/src/main/*.java")) {
-            classes.add(file.replaceAll(".*/|\\.java$", ""));
-        }
+        List<String> lines = linesOf(all);
+        Set<String> classes = classesWithOtherNullness(checked, new HashSet<>(lines));
         List<Path> files = new ArrayList<>();
-        for (Path file : all()) {
-            String name = root.relativize(file).toString();
-            if (!unchanged.contains(name)
-                    || (name.contains("/src/main/") && namesAny(file, classes))) {
+        for (int i = 0; i < all.size(); i++) {
+            Path file = all.get(i);
+            if (!checked.contains(lines.get(i)) || (isMain(file) && namesAny(file, classes))) {
                 files.add(file);
             }
         }
-        System.out.println(files.size() + " files to check since " + commit);
+        System.out.println(files.size() + " of " + all.size() + " Java files to check");
         return files;
     }
 
-    List<String> git(String... arguments) throws IOException, InterruptedException {
-        ProcessBuilder builder = gitCommand(arguments);
-        Process git = builder.start();
-        String output = new String(git.getInputStream().readAllBytes(), UTF_8);
-        assertThat(git.waitFor()).as("the status of %s", builder.command()).isZero();
-        return output.lines().toList();
+    /// Lists the files of a script linter's language that differ from the checked ones.
+    List<Path> changed(ScriptLinter linter) throws IOException {
+        Set<String> checked = checkedLines();
+        List<Path> files = new ArrayList<>();
+        for (Path file : files(linter::reads)) {
+            if (!checked.contains(lineOf(file))) {
+                files.add(file);
+            }
+        }
+        return files;
     }
 
-    /// False without the history, and where git refuses the checkout, such as one of another user in a container.
-    private boolean canRead(String commit) throws IOException, InterruptedException {
-        return Files.exists(root.resolve(".git"))
-                && gitCommand("cat-file", "-e", commit).start().waitFor() == 0;
+    /// Records all files as checked.
+    void recordAsChecked() throws IOException {
+        List<String> lines = new ArrayList<>(List.of(HEADER, toolsLine()));
+        lines.addAll(linesOf(all()));
+        for (ScriptLinter linter : ScriptLinter.values()) {
+            lines.addAll(linesOf(files(linter::reads)));
+        }
+        Files.write(root.resolve(CHECKED), lines);
     }
 
-    private ProcessBuilder gitCommand(String... arguments) {
-        ProcessBuilder builder =
-                new ProcessBuilder("git")
-                        .directory(root.toFile())
-                        .redirectError(ProcessBuilder.Redirect.INHERIT);
-        builder.command().addAll(List.of(arguments));
-        // In a hook or under `rebase --exec`, these name the caller's repository.
-        List.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE")
-                .forEach(builder.environment()::remove);
-        return builder;
+    private Set<String> checkedLines() throws IOException {
+        return new HashSet<>(Files.readAllLines(root.resolve(CHECKED)));
     }
 
-    private List<String> differing(String commit, String option, String paths)
-            throws IOException, InterruptedException {
-        return git("diff", "--name-only", option, commit, "--", paths);
+    private String toolsLine() throws IOException {
+        String versions =
+                TOOL_VERSION
+                        .matcher(Files.readString(root.resolve("pom.xml")))
+                        .results()
+                        .map(MatchResult::group)
+                        .collect(Collectors.joining());
+        return "tools " + checksum(versions + Files.readString(root.resolve(TOOL_OPTIONS)));
+    }
+
+    private List<String> linesOf(List<Path> files) throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (Path file : files) {
+            lines.add(lineOf(file));
+        }
+        return lines;
+    }
+
+    /// Returns a file's line in [#CHECKED]. Both checksums cover the path, so the name is enough.
+    private String lineOf(Path file) throws IOException {
+        String path = root.relativize(file) + "\n";
+        String text = Files.readString(file, ISO_8859_1);
+        String nullness =
+                isJava(file) && isMain(file) && text.contains("@Nullable")
+                        ? checksum(path + nullableDeclarations(text))
+                        : NO_NULLABLE;
+        return checksum(path + text) + " " + nullness + " " + file.getFileName();
+    }
+
+    private static String nullableDeclarations(String source) {
+        return DECLARATION_END
+                .splitAsStream(COMMENT_LINE.matcher(source).replaceAll(""))
+                .filter(declaration -> declaration.contains("@Nullable"))
+                .map(declaration -> declaration.replaceAll("\\s+", ""))
+                .collect(Collectors.joining(";"));
+    }
+
+    private static Set<String> classesWithOtherNullness(Set<String> before, Set<String> now) {
+        Set<String> first = nullnessOfClasses(before);
+        Set<String> second = nullnessOfClasses(now);
+        return Stream.concat(first.stream(), second.stream())
+                .filter(each -> first.contains(each) != second.contains(each))
+                .map(each -> each.replaceAll("^\\S+ |\\.java$", ""))
+                .collect(Collectors.toSet());
+    }
+
+    /// Returns the second checksum and the name from each line of a class that has `@Nullable`.
+    private static Set<String> nullnessOfClasses(Set<String> lines) {
+        return lines.stream()
+                .filter(line -> line.endsWith(".java"))
+                .map(line -> line.substring(line.indexOf(' ') + 1))
+                .filter(rest -> !rest.startsWith(NO_NULLABLE))
+                .collect(Collectors.toSet());
+    }
+
+    private static String checksum(String text) {
+        CRC32C sum = new CRC32C();
+        sum.update(text.getBytes(UTF_8));
+        return "%08x".formatted(sum.getValue());
+    }
+
+    private static boolean isJava(Path file) {
+        return file.toString().endsWith(".java");
+    }
+
+    private boolean isMain(Path file) {
+        return root.relativize(file).toString().contains("/src/main/");
     }
 
     private static boolean namesAny(Path file, Set<String> classes) throws IOException {
@@ -96,14 +166,19 @@ record Sources(Path root) {
                 .anyMatch(word -> classes.contains(word.group()));
     }
 
+    private List<Path> files(Predicate<Path> condition) throws IOException {
+        List<Path> files = new ArrayList<>();
+        collect(root, files);
+        return files.stream().filter(condition).toList();
+    }
+
     private static void collect(Path folder, List<Path> files) throws IOException {
         try (Stream<Path> entries = Files.list(folder)) {
             for (Path entry : entries.sorted().toList()) {
-                if (entry.toString().endsWith(".java")) {
+                if (Files.isRegularFile(entry)) {
                     files.add(entry);
                 } else if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
-                        && !entry.endsWith("target")
-                        && !entry.endsWith(".git")) {
+                        && !SKIPPED_FOLDERS.contains(entry.getFileName().toString())) {
                     collect(entry, files);
                 }
             }

@@ -1,4 +1,4 @@
-/// The formatter, Error Prone and NullAway, as tests.
+/// The formatter, Error Prone, NullAway and the linters of scripts, as tests.
 @NullMarked
 package io.quorate.tests.lint;
 
