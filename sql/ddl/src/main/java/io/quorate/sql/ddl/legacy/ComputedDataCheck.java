@@ -26,6 +26,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// Compares what a table has stored with what its expressions compute now. It only reads, and
 /// writers go on meanwhile.
 ///
-/// A difference proves nothing if the expression fails in this session, or depends on its
-/// settings. The check leaves such a rule as it is, and passes on a warning.
+/// A difference proves nothing if the expression fails in this session, or depends on the
+/// session. The check leaves such a rule as it is, and passes on a warning.
 final class ComputedDataCheck {
     private final TableDescriptor table;
     private final DdlSession session;
@@ -45,7 +46,7 @@ final class ComputedDataCheck {
             String name,
             RowRule rule,
             UnaryOperator<@Nullable Object[]> evaluation,
-            Supplier<String> remedy) {}
+            Supplier<List<String>> remedies) {}
 
     /// Throws SERIALIZATION_FAILURE if the table has changed.
     ComputedDataCheck(TableDescriptor table, DdlSession session, Consumer<String> warnings) {
@@ -100,9 +101,35 @@ final class ComputedDataCheck {
             return null;
         }
         Remedies remedies = new Remedies(table, session);
-        UniqueKeySql key = UniqueKeySql.of(table, index, stored -> "(" + stored + ")");
+        return hasDuplicates(index, ColumnDescriptor::isHidden, remedies)
+                ? remedies.ofDuplicates(index)
+                : null;
+    }
+
+    /// @param isComputed chooses the columns whose expressions count instead of their stored values
+    private boolean hasDuplicates(
+            IndexDescriptor index, Predicate<ColumnDescriptor> isComputed, Remedies remedies) {
+        UniqueKeySql key = UniqueKeySql.of(table, index, isComputed, remedies::storedValueOf);
         Query query = (Query) Parser.parseStatement(key.duplicatesIn(remedies.rows()) + " LIMIT 1");
-        return session.firstRow(query) == null ? null : remedies.ofDuplicates(index);
+        return session.firstRow(query) != null;
+    }
+
+    /// Describes a stored column that differs, after the duplicates that its update would fail on.
+    private List<String> remediesOf(ColumnDescriptor column, Remedies remedies) {
+        List<String> found = new ArrayList<>();
+        for (IndexDescriptor index : table.indexes()) {
+            if (index.isDistinct() && index.columnIds().contains(column.id())) {
+                try {
+                    if (hasDuplicates(index, ColumnDescriptor::isGenerated, remedies)) {
+                        found.add(remedies.ofRecomputedDuplicates(index));
+                    }
+                } catch (QuorateException error) {
+                    skip("index " + Identifiers.quote(index.name()), error);
+                }
+            }
+        }
+        found.add(remedies.ofColumn(column));
+        return found;
     }
 
     /// Describes each stored column, check and partition bound that some row no longer fits.
@@ -129,7 +156,7 @@ final class ComputedDataCheck {
                 watch(
                         "column " + Identifiers.quote(column.name()),
                         () -> RowRule.ofColumn(table, column, session),
-                        () -> remedies.ofColumn(column),
+                        () -> remediesOf(column, remedies),
                         rules);
             }
         }
@@ -138,7 +165,7 @@ final class ComputedDataCheck {
                 watch(
                         "check " + Identifiers.quote(check.name()),
                         () -> RowRule.ofCheck(table, check, session),
-                        () -> remedies.ofCheck(check),
+                        () -> List.of(remedies.ofCheck(check)),
                         rules);
             }
         }
@@ -155,13 +182,16 @@ final class ComputedDataCheck {
         watch(
                 "partition " + Identifiers.quote(partition.name()),
                 () -> RowRule.ofBounds(partition, keys, session),
-                () -> new Remedies(partition, session).ofBounds(),
+                () -> List.of(new Remedies(partition, session).ofBounds()),
                 rules);
         return rules;
     }
 
     private void watch(
-            String name, Supplier<RowRule> binding, Supplier<String> remedy, List<Watched> rules) {
+            String name,
+            Supplier<RowRule> binding,
+            Supplier<List<String>> remedies,
+            List<Watched> rules) {
         try {
             RowRule rule = binding.get();
             if (rule.needsCheck()) {
@@ -170,7 +200,7 @@ final class ComputedDataCheck {
                                 name,
                                 rule,
                                 session.conversion(rule.table(), rule.reduced(), Map.of()),
-                                remedy));
+                                remedies));
             }
         } catch (QuorateException error) {
             skip(name, error);
@@ -223,14 +253,16 @@ final class ComputedDataCheck {
             }
         }
         if (isConclusive(watched.name(), rule, row)) {
-            problems.add(watched.remedy().get());
+            watched.remedies().get().stream()
+                    .filter(each -> !problems.contains(each))
+                    .forEach(problems::add);
         }
         return true;
     }
 
     private boolean isConclusive(String name, RowRule rule, @Nullable Object[] differingRow) {
-        if (rule.dependsOnSettings(differingRow, session)) {
-            warn(name, "its function depends on the session's time zone or date format");
+        if (rule.dependsOnSession(differingRow, session)) {
+            warn(name, "its function depends on the session or the clock");
             return false;
         }
         return true;

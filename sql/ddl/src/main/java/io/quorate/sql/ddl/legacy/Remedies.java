@@ -26,7 +26,20 @@ final class Remedies {
     }
 
     String ofDuplicates(IndexDescriptor index) {
-        UniqueKeySql key = UniqueKeySql.of(table, index, this::shown);
+        return ofDuplicates(
+                index,
+                UniqueKeySql.of(table, index, ColumnDescriptor::isHidden, this::valueOf),
+                "so it cannot be rebuilt");
+    }
+
+    String ofRecomputedDuplicates(IndexDescriptor index) {
+        return ofDuplicates(
+                index,
+                UniqueKeySql.of(table, index, ColumnDescriptor::isGenerated, this::valueOf),
+                "so its stored column cannot be updated");
+    }
+
+    private String ofDuplicates(IndexDescriptor index, UniqueKeySql key, String consequence) {
         String deletion =
                 "DELETE FROM %1$s WHERE ctid IN (SELECT id FROM (SELECT ctid, row_number() OVER (PARTITION BY %2$s) FROM %1$s WHERE %3$s) AS copies (id, n) WHERE n > 1)"
                         .formatted(rows(), String.join(", ", key.values()), key.condition());
@@ -36,8 +49,8 @@ final class Remedies {
                                 .formatted(deletion)
                         : "Correct their source, and run `REFRESH MATERIALIZED VIEW %s`"
                                 .formatted(nameOf(table));
-        return "unique index %s has admitted duplicates, so it cannot be rebuilt. List them with `%s`. %s"
-                .formatted(nameOf(index), key.duplicatesIn(rows()), remedy);
+        return "unique index %s has admitted duplicates, %s. List them with `%s`. %s"
+                .formatted(nameOf(index), consequence, key.duplicatesIn(rows()), remedy);
     }
 
     static String ofFailedRebuild(TableDescriptor table, IndexDescriptor index, String sqlState) {
@@ -51,13 +64,9 @@ final class Remedies {
     }
 
     String ofColumn(ColumnDescriptor column) {
-        return "stored column %1$s of table %2$s differs from its expression. Run `UPDATE %3$s SET %1$s = DEFAULT WHERE %1$s::text IS DISTINCT FROM %4$s::%5$s::text`, and remove any duplicate that it reports"
+        return "stored column %1$s of table %2$s differs from its expression. Run `UPDATE %3$s SET %1$s = DEFAULT WHERE %1$s::text IS DISTINCT FROM %4$s::text`, and remove any duplicate that it reports"
                 .formatted(
-                        Identifiers.quote(column.name()),
-                        nameOf(table),
-                        rows(),
-                        shown(Objects.requireNonNull(column.defaultSql())),
-                        AstPrinter.type(definitions.typeName(column.type())));
+                        Identifiers.quote(column.name()), nameOf(table), rows(), valueOf(column));
     }
 
     String ofCheck(CheckDescriptor check) {
@@ -82,6 +91,22 @@ final class Remedies {
                 .formatted(
                         nameOf(table),
                         nameOf(Hierarchy.lineage(table, session.changes().known()).getLast()));
+    }
+
+    /// Prints what a computed column would hold now.
+    private String valueOf(ColumnDescriptor column) {
+        return asValueOf(column, shown(Objects.requireNonNull(column.defaultSql())));
+    }
+
+    /// As [#valueOf], for a query of the system, which finds a user's function only by its stored name.
+    String storedValueOf(ColumnDescriptor column) {
+        return asValueOf(column, "(" + column.defaultSql() + ")");
+    }
+
+    private String asValueOf(ColumnDescriptor column, String expression) {
+        return column.isHidden()
+                ? expression
+                : expression + "::" + AstPrinter.type(definitions.typeName(column.type()));
     }
 
     private String shown(String storedSql) {

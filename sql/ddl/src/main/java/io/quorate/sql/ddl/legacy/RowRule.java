@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import java.util.ArrayList;
@@ -121,14 +122,21 @@ record RowRule(TableDescriptor table, TableDescriptor reduced, List<Expr> expres
                 && COMPARISONS.contains(callee.operator().symbol());
     }
 
-    /// Whether the rule's result for a row depends on the session's time zone or date formats, as
-    /// that of a function that is wrongly declared IMMUTABLE does. Only the application knows the
-    /// settings that are right for such a rule.
-    boolean dependsOnSettings(@Nullable Object[] row, DdlSession session) {
+    /// Whether the rule's result for a row depends on the session or the clock, as that of a
+    /// function that is wrongly declared IMMUTABLE does. Only the application knows the settings
+    /// that are right for such a rule.
+    ///
+    /// Conversions and name lookups use some settings without asking for them, so those are varied.
+    boolean dependsOnSession(@Nullable Object[] row, DdlSession session) {
         if (expressions.stream().noneMatch(Exprs::callsRoutine)) {
             return false;
         }
+        if (session.readsSession(() -> outcome(row, session))) {
+            return true;
+        }
         List<Map.Entry<String, String>> settings = new ArrayList<>();
+        String path = Identifiers.quote(table.schema()) + ", " + session.setting("search_path");
+        settings.add(Map.entry("search_path", path));
         IntStream.rangeClosed(-HOURS_WEST_MAX, HOURS_EAST_MAX)
                 .forEach(hours -> settings.add(Map.entry("TimeZone", Integer.toString(hours))));
         List.of("ISO, MDY", "ISO, DMY", "German, DMY")

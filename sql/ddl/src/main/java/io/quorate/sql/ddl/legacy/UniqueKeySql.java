@@ -6,8 +6,8 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.parse.print.Identifiers;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -15,14 +15,24 @@ import java.util.stream.IntStream;
 ///
 /// @param condition holds for the rows whose keys have to differ
 record UniqueKeySql(List<String> values, String condition) {
-    /// @param text prints a stored expression in parentheses
+    /// @param isComputed chooses the columns that their expressions stand for
+    /// @param expression prints the expression of such a column
     static UniqueKeySql of(
-            TableDescriptor table, IndexDescriptor index, UnaryOperator<String> text) {
-        List<String> values =
-                index.columnIds().stream().map(id -> valueOf(table, id, text)).toList();
+            TableDescriptor table,
+            IndexDescriptor index,
+            Predicate<ColumnDescriptor> isComputed,
+            Function<ColumnDescriptor, String> expression) {
+        Function<Integer, String> valueOf =
+                id -> {
+                    ColumnDescriptor column = table.columns().get(table.positionOf(id));
+                    return isComputed.test(column)
+                            ? expression.apply(column)
+                            : Identifiers.quote(column.name());
+                };
+        List<String> values = index.columnIds().stream().map(valueOf).toList();
         List<String> conditions = new ArrayList<>();
         if (index.isPartial()) {
-            conditions.add(valueOf(table, index.predicateId(), text));
+            conditions.add(valueOf.apply(index.predicateId()));
         }
         if (!index.nullsNotDistinct()) {
             conditions.add("num_nulls(" + String.join(", ", values) + ") = 0");
@@ -39,12 +49,5 @@ record UniqueKeySql(List<String> values, String condition) {
                         .collect(Collectors.joining(", "));
         return "SELECT %s, count(*) FROM %s WHERE %s GROUP BY %s HAVING count(*) > 1"
                 .formatted(String.join(", ", values), source, condition, positions);
-    }
-
-    private static String valueOf(TableDescriptor table, int columnId, UnaryOperator<String> text) {
-        ColumnDescriptor column = table.columns().get(table.positionOf(columnId));
-        return column.isHidden()
-                ? text.apply(Objects.requireNonNull(column.defaultSql()))
-                : Identifiers.quote(column.name());
     }
 }

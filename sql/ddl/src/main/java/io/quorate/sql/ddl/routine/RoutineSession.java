@@ -14,9 +14,6 @@ public interface RoutineSession extends DdlSession {
     /// The same for the SET clauses of a routine.
     Map<String, String> changedClauses(Map<String, String> clauses, SessionStatement change);
 
-    /// Throws UNDEFINED_OBJECT.
-    String setting(String name);
-
     /// Has a routine's language check its body. The routine is in the schema already, so it may call itself.
     void validate(RoutineDescriptor routine);
 }

@@ -54,6 +54,9 @@ public final class SessionRoutines {
                     new PlPgSql());
     private final Map<Integer, List<Known>> known = new HashMap<>();
 
+    /// How often a function has read a setting, the clock, the user or a random number.
+    private long sessionReads;
+
     private static final class Known {
         final Signature signature;
         final TypedRoutine routine;
@@ -70,6 +73,18 @@ public final class SessionRoutines {
     public SessionRoutines(Env env, SessionScope session) {
         this.env = env;
         this.session = session;
+    }
+
+    /// Notes that a function's result depends on more than its arguments.
+    public void noteSessionRead() {
+        sessionReads++;
+    }
+
+    /// Runs work, and returns whether a function [read the session][#noteSessionRead] meanwhile.
+    public boolean readsSession(Runnable work) {
+        long before = sessionReads;
+        work.run();
+        return sessionReads != before;
     }
 
     /// Calls a function from an expression. A set is computed whole, and returned as an iterator.

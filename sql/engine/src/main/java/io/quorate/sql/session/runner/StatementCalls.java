@@ -147,6 +147,7 @@ record StatementCalls(
 
     @Override
     public long transactionMicros() {
+        functions.routines().noteSessionRead();
         return transactions().clock().transactionMicros();
     }
 
@@ -158,11 +159,13 @@ record StatementCalls(
 
     @Override
     public long statementMicros() {
+        functions.routines().noteSessionRead();
         return transactions().clock().statementMicros();
     }
 
     @Override
     public long clockMicros() {
+        functions.routines().noteSessionRead();
         return transactions().clock().nowMicros();
     }
 
@@ -174,6 +177,7 @@ record StatementCalls(
 
     @Override
     public @Nullable Long transactionId(boolean onlyWriting) {
+        functions.routines().noteSessionRead();
         if (transactions().active().readsPast()) {
             return onlyWriting ? null : transaction.start().value();
         }
@@ -216,11 +220,13 @@ record StatementCalls(
 
     @Override
     public RandomSource random() {
+        functions.routines().noteSessionRead();
         return functions.env().random();
     }
 
     @Override
     public @Nullable String setting(String name) {
+        functions.routines().noteSessionRead();
         if (!Settings.isCustom(name)
                 && !name.equals(Configuration.DEFAULT_SETTING)
                 && !SearchEffort.dependsOn(name)) {
@@ -242,17 +248,20 @@ record StatementCalls(
 
     @Override
     public String currentUser() {
+        functions.routines().noteSessionRead();
         return session().roles().currentUserName();
     }
 
     @Override
     public String sessionUser() {
+        functions.routines().noteSessionRead();
         requireGateway();
         return session().roles().sessionUserName();
     }
 
     @Override
     public List<String> searchPath(boolean implicit) {
+        functions.routines().noteSessionRead();
         requireGateway();
         List<String> path = new ArrayList<>(session().searchPath());
         if (!implicit) {

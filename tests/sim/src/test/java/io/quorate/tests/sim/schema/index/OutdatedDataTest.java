@@ -129,6 +129,25 @@ final class OutdatedDataTest {
     }
 
     @Test
+    void duplicatesBehindAStoredColumnAreRemovedBeforeItIsRecomputed() {
+        Connection client =
+                upgradedAfter(
+                        """
+                        CREATE TYPE size AS ENUM ('any'); \
+                        CREATE TABLE t (n int, h numeric(5) GENERATED ALWAYS AS (f(n) / 2.0) STORED, \
+                          s size GENERATED ALWAYS AS ('any') STORED, UNIQUE (h, s), UNIQUE (h, n)); \
+                        INSERT INTO t VALUES (1), (3), (5); %s; INSERT INTO t VALUES (2), (4)\
+                        """
+                                .formatted(CORRECTION));
+        List<String> problems = awaitProblems(2);
+
+        assertThat(problems.getFirst()).contains("unique index public.t_h_s_key");
+        problems.forEach(problem -> statementsOf(problem).forEach(client::run));
+        awaitProblems(0);
+        assertThat(client.query("SELECT h FROM t ORDER BY h")).isEqualTo("51 52 53");
+    }
+
+    @Test
     void aConflictUnderAnExclusionConstraintIsNamed() {
         Connection client =
                 upgradedAfter(
@@ -168,6 +187,34 @@ final class OutdatedDataTest {
                         "check t_at_check of",
                         "index failing of table public.t was not checked, because its expression fails with SQLSTATE 22012")
                 .doesNotContain("rebuilt");
+    }
+
+    @Test
+    void aFunctionThatReadsTheSessionOrTheClockProvesNothing() {
+        String settings =
+                "SET app.key = 'k'; SET default_text_search_config = simple; SET search_path = app; ";
+        Connection client =
+                upgradedAfter(
+                        """
+                        CREATE SCHEMA app; %s\
+                        CREATE FUNCTION keyed(t text) RETURNS text IMMUTABLE RETURN current_setting('app.key', true) || t; \
+                        CREATE FUNCTION words(t text) RETURNS tsvector IMMUTABLE LANGUAGE sql AS 'SELECT to_tsvector(t)'; \
+                        CREATE FUNCTION stamp(t text) RETURNS timestamptz IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN now();END'; \
+                        CREATE FUNCTION f(n int) RETURNS int IMMUTABLE RETURN -n; \
+                        CREATE FUNCTION outer_f(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN f(n);END'; \
+                        CREATE TABLE t (n int, s text, at timestamptz GENERATED ALWAYS AS (stamp(s)) STORED); \
+                        CREATE UNIQUE INDEX ON t (keyed(s)); CREATE INDEX ON t USING gin (words(s)); \
+                        CREATE INDEX ON t (outer_f(n)); INSERT INTO t VALUES (1, 'the cats')\
+                        """
+                                .formatted(settings));
+        scenario.world.runFor(Duration.ofSeconds(20));
+
+        client.run(settings);
+        assertThat(client.query("SELECT n FROM t WHERE keyed(s) = 'kthe cats'")).isEqualTo("1");
+        assertThat(client.query("SELECT n FROM t WHERE words(s) @@ 'cats'")).isEqualTo("1");
+        assertThat(client.query("SELECT n FROM t WHERE outer_f(n) = -1")).isEqualTo("1");
+        assertThat(problems()).isEmpty();
+        assertThat(client.query(EVENTS)).contains("column at of table app.t was not checked");
     }
 
     @Test
