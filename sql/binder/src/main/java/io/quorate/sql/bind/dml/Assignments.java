@@ -56,7 +56,9 @@ final class Assignments {
         List<Assignment> checked = new ArrayList<>();
         for (Assignment each : bound) {
             ColumnDescriptor column = table.columns().get(each.position());
-            checked.add(new Assignment(each.position(), domains.checked(each.value(), column)));
+            checked.add(
+                    new Assignment(
+                            each.position(), domains.checkedAsWritten(each.value(), column)));
         }
         return checked;
     }

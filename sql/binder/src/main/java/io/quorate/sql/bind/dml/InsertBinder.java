@@ -325,14 +325,15 @@ public final class InsertBinder {
         for (int i = 0; i < row.length; i++) {
             Expr value = row[i];
             ColumnDescriptor column = table.columns().get(i);
-            complete.add(value == null ? defaultOf(column) : domains.checked(value, column));
+            complete.add(
+                    value == null ? defaultOf(column) : domains.checkedAsWritten(value, column));
         }
         return complete;
     }
 
     private Expr defaultOf(ColumnDescriptor column) {
         return defaults.computeIfAbsent(
-                column, _ -> domains.checked(tableExpressions.defaultOf(column), column));
+                column, _ -> domains.checkedAsWritten(tableExpressions.defaultOf(column), column));
     }
 
     private List<Output> returning(

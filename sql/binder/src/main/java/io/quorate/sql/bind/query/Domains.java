@@ -144,6 +144,12 @@ public final class Domains {
         return checked(value, column.domain());
     }
 
+    /// Checks the value that a statement gives a column. A generated column gets a placeholder
+    /// there, and is checked when it is computed.
+    public Expr checkedAsWritten(Expr value, ColumnDescriptor column) {
+        return column.isGenerated() ? value : checked(value, column);
+    }
+
     /// A value of the base type as one of a [declared type][DeclaredDomains]. It stays as it is if nothing can refuse it.
     public Expr checked(Expr value, long declared) {
         return checked(value, declared, partChecks(value, declared));
