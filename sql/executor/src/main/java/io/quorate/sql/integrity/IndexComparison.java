@@ -1,17 +1,20 @@
 package io.quorate.sql.integrity;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.AccessMethod.Capability;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.StatementAccess;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -68,5 +71,50 @@ public sealed interface IndexComparison {
             CheckedRows.Row row = check.differingRow();
             return row == null ? new SurplusEntry() : new DifferingRow(Arrays.asList(row.values()));
         }
+    }
+
+    /// Returns whether an index has an entry that no evaluation of its expressions explains: one
+    /// whose row is gone, or a second one for a row of a complete ordered index.
+    static boolean hasStrayEntry(
+            TableDescriptor table, IndexDescriptor index, StatementAccess statement) {
+        // A writer finds the entry of a vector without evaluating anything.
+        if (index.offers(Capability.NEAREST_SEARCH)) {
+            return false;
+        }
+        if (index.offers(Capability.RANGE_SCAN) && !index.isPartial()) {
+            return count(table, index, statement) != count(table, table.primary(), statement);
+        }
+        TableRows rows = new TableRows(table);
+        Lookups lookups = new Lookups(statement);
+        List<ByteSlice> stray = new ArrayList<>();
+        try (Transaction.RowCursor cursor = statement.scan(Keys.ofIndex(table, index), false, 0)) {
+            KeyValue entry;
+            while (stray.isEmpty() && (entry = cursor.next()) != null) {
+                Cancellation.step();
+                ByteSlice rowKey = rows.rowKeyOf(index, entry.key(), entry.value());
+                lookups.add(
+                        rowKey,
+                        0,
+                        row -> {
+                            if (row == null) {
+                                stray.add(rowKey);
+                            }
+                        });
+            }
+        }
+        lookups.flush();
+        return !stray.isEmpty();
+    }
+
+    private static long count(
+            TableDescriptor table, IndexDescriptor index, StatementAccess statement) {
+        long keys = 0;
+        try (Transaction.RowCursor cursor = statement.scan(Keys.ofIndex(table, index), false, 0)) {
+            while (cursor.next() != null) {
+                Cancellation.step();
+                keys++;
+            }
+        }
+        return keys;
     }
 }

@@ -21,6 +21,7 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// writers go on meanwhile.
 ///
 /// A difference proves nothing if the expression fails in this session, or depends on the
-/// session. The check leaves such a rule as it is, and passes on a warning.
+/// session. The check leaves such a rule as it is, and passes on a warning. An index with stray
+/// entries is wrong for every session, so it is outdated all the same.
 final class ComputedDataCheck {
     private final TableDescriptor table;
     private final DdlSession session;
@@ -78,16 +80,21 @@ final class ComputedDataCheck {
         try {
             // The expressions of other indexes may fail.
             TableDescriptor alone = table.withSecondary(List.of(index)).withoutUnusedColumns();
+            StatementAccess statement = session.changes().transaction().statement();
             return switch (IndexComparison.of(
                     alone,
                     index,
                     session.hiddenColumns(alone),
-                    session.changes().transaction().statement(),
+                    statement,
                     session.changes().known())) {
                 case IndexComparison.Equal _ -> false;
                 case IndexComparison.SurplusEntry _ -> true;
                 case IndexComparison.DifferingRow(List<@Nullable Object> row) ->
-                        isConclusive(name, RowRule.ofIndex(alone, index, session), row.toArray());
+                        IndexComparison.hasStrayEntry(alone, index, statement)
+                                || isConclusive(
+                                        name,
+                                        RowRule.ofIndex(alone, index, session),
+                                        row.toArray());
             };
         } catch (QuorateException error) {
             skip(name, error);

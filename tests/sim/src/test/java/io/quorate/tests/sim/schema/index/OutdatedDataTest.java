@@ -218,6 +218,25 @@ final class OutdatedDataTest {
     }
 
     @Test
+    void entriesThatClientsInDifferentZonesHaveLeftAreRemoved() {
+        Connection client =
+                upgradedAfter(
+                        """
+                        CREATE FUNCTION day(t timestamptz) RETURNS date IMMUTABLE LANGUAGE sql AS 'SELECT t::date'; \
+                        CREATE TABLE t (id int PRIMARY KEY, person int, at timestamptz); CREATE TABLE p (LIKE t INCLUDING ALL); \
+                        CREATE INDEX ON t (person, day(at)); CREATE INDEX ON p (person, day(at)) WHERE id > 0; \
+                        SET TimeZone = 'Asia/Tokyo'; INSERT INTO t SELECT g, g, '2020-01-01 02:00' FROM generate_series(1, 3) g; \
+                        INSERT INTO p TABLE t; SET TimeZone = 'UTC'; UPDATE t SET person = 900 WHERE id = 2; DELETE FROM p WHERE id = 2\
+                        """);
+        scenario.world.runFor(Duration.ofSeconds(20));
+
+        assertThat(client.query("SELECT count(*) FROM t WHERE person > 0")).isEqualTo("3");
+        assertThat(client.query("SELECT count(*) FROM p WHERE person > 0 AND id > 0"))
+                .isEqualTo("2");
+        client.run("ADMIN CHECK TABLE t; ADMIN CHECK TABLE p");
+    }
+
+    @Test
     void queriesAvoidAnIndexOnTheTextOfFloatsUntilItIsChecked() {
         String plan = "EXPLAIN SELECT v FROM %s WHERE v::text = '1'";
         Connection old = atVersion5();
