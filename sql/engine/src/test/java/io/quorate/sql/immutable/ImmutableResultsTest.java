@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
-import io.quorate.sql.catalog.part.ComputedData;
+import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.script.BuiltInVersionsTest;
 import io.quorate.sql.script.LoneNode;
 import java.io.IOException;

@@ -1,15 +1,15 @@
 package io.quorate.sql.ddl.legacy;
 
-import static io.quorate.sql.catalog.part.ComputedData.LAST_CORRECTION;
+import static io.quorate.sql.catalog.upgrade.ComputedData.LAST_CORRECTION;
 
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
 import io.quorate.common.version.Migration;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.part.ComputedData;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.UnboundText;
+import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.online.ConcurrentIndexes;

@@ -1,6 +1,7 @@
-package io.quorate.sql.catalog.part;
+package io.quorate.sql.catalog.upgrade;
 
 import io.quorate.sql.catalog.copy.IdMap;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import java.util.List;
 
 /// Records how far the data that a table's expressions have computed is known to agree with today's built-in functions. A
