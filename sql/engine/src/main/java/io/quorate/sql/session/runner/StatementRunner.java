@@ -331,6 +331,12 @@ public final class StatementRunner {
                         });
     }
 
+    /// Whether a table has pending checks or triggers, after the checks that no row conflicts with have run.
+    public boolean hasPendingEvents(long tableOid) {
+        transactions.deferred().settleDistinct(tableOid, this::checkDeferred);
+        return transactions.deferred().concerns(tableOid);
+    }
+
     /// Locks the tables of deferred checks and runs them, again while they meet newer rows or definitions.
     private void checkDeferred(List<ConstraintChecks.Pending> checks) {
         StatementContext parent = beginUtility();

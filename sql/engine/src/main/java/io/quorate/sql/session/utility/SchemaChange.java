@@ -160,7 +160,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public void refusePending(TableDescriptor table, String command) {
-        if (transactions.deferred().concerns(table.oid())) {
+        if (runner.hasPendingEvents(table.oid())) {
             throw new QuorateException(
                     ErrorCode.OBJECT_IN_USE,
                     "cannot "

@@ -211,6 +211,23 @@ public final class DeferredChecks {
                         });
     }
 
+    /// Runs a table's checks for duplicates and conflicts early, and removes them if all pass. PostgreSQL queues such a check
+    /// only for a row that has met a conflict, so the others must not keep a schema change out. A check that has passed stays
+    /// valid: its lock keeps other transactions out, and a later row of this one brings its own check.
+    ///
+    /// @param checker throws the first violation in a batch
+    public void settleDistinct(long tableOid, Consumer<List<Pending>> checker) {
+        BitSet own =
+                indexesOf(event ->
+                        event instanceof ConstraintChecks.Distinct check
+                                && check.table().rows().table().oid() == tableOid);
+        own.andNot(claimed);
+        int[] indexes = own.stream().toArray();
+        if (indexes.length > 0 && passes(checksAt(indexes, 0, indexes.length), checker)) {
+            remove(own);
+        }
+    }
+
     /// Removes the checks of constraints that a statement has dropped.
     public void removeDropped(Supplier<Schema> changed) {
         if (pending.isEmpty()) {
