@@ -9,7 +9,12 @@ final class NumberedVariables implements Variables {
     private final List<SqlType> types;
     private final @Nullable Object[] values;
 
-    NumberedVariables(List<SqlType> types, @Nullable Object[] values) {
+    /// The variables of the routine that runs the statement, which the statement cannot read.
+    private final @Nullable Variables enclosing;
+
+    NumberedVariables(
+            List<SqlType> types, @Nullable Object[] values, @Nullable Variables enclosing) {
+        this.enclosing = enclosing;
         this.types = types;
         this.values = values;
     }
@@ -24,6 +29,11 @@ final class NumberedVariables implements Variables {
         return number >= 1 && number <= types.size()
                 ? Variable.of(number - 1, types.get(number - 1))
                 : null;
+    }
+
+    @Override
+    public @Nullable List<SqlType> inputsOf(String routineName) {
+        return enclosing == null ? null : enclosing.inputsOf(routineName);
     }
 
     @Override

@@ -41,7 +41,12 @@ public interface Variables {
 
     /// `$1` and so on, without names.
     static Variables numbered(List<SqlType> types, @Nullable Object[] values) {
-        return new NumberedVariables(types, values);
+        return new NumberedVariables(types, values, null);
+    }
+
+    /// The parameters of a dynamic statement in the routine that has these variables.
+    default Variables ofDynamicStatement(List<SqlType> types, @Nullable Object[] values) {
+        return new NumberedVariables(types, values, this);
     }
 
     /// The variable, or field of one, that all of a dotted name stands for; null if there is none.

@@ -253,7 +253,7 @@ final class Queries {
             values[types.size()] = activation.evaluate(parameter);
             types.add(activation.lastType().type());
         }
-        return Variables.numbered(types, values);
+        return activation.ofDynamicStatement(types, values);
     }
 
     // Cursors.

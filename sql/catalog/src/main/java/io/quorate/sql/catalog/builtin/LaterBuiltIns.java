@@ -1,6 +1,8 @@
 package io.quorate.sql.catalog.builtin;
 
 import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.CastDescriptor;
+import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.type.SqlType;
@@ -20,9 +22,13 @@ public final class LaterBuiltIns {
 
     private LaterBuiltIns() {}
 
-    /// Whether the catalogs show a function. A script may look there to decide whether it has to create its own.
+    /// Whether the catalogs show a function. A script may look there to decide whether it has to create its own. `pg_dump` fails
+    /// if it does not find the function of a cast there.
     public static boolean isListed(long function, Schema schema) {
-        return !postdatesPostgres15(function) || schema.has(Difference.NEWER_FUNCTIONS_LISTED);
+        return !postdatesPostgres15(function)
+                || schema.has(Difference.NEWER_FUNCTIONS_LISTED)
+                || schema.all(CatalogKind.CAST).stream()
+                        .anyMatch(cast -> ((CastDescriptor) cast).function() == function);
     }
 
     public static boolean postdatesPostgres15(long function) {
