@@ -19,6 +19,7 @@ import io.quorate.sql.ddl.schema.NotNullNames;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.ddl.table.ConstraintChanges;
+import io.quorate.sql.ddl.table.ConstraintFallbacks;
 import io.quorate.sql.ddl.table.DeclaredNotNulls;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.TableChanges;
@@ -65,7 +66,10 @@ public final class TreeAlterations {
         this.only = only;
     }
 
-    public void apply(List<AlterAction> step, TableDescriptor table) {
+    public void apply(List<AlterAction> actions, TableDescriptor table) {
+        ConstraintFallbacks fallbacks = new ConstraintFallbacks(session);
+        List<AlterAction> step =
+                actions.stream().map(each -> fallbacks.besideExisting(each, table)).toList();
         AlterAction action = step.getFirst();
         if (action instanceof AlterAction.AddConstraint(Constraint.NotNullOn written, _)) {
             addNotNull(written, table);

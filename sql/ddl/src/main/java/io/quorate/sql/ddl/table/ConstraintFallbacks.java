@@ -1,7 +1,9 @@
 package io.quorate.sql.ddl.table;
 
 import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dialect.Difference;
+import io.quorate.sql.catalog.part.NotNullDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Condition;
@@ -44,6 +46,21 @@ public record ConstraintFallbacks(DdlSession session) {
                     leftOut(key);
             default -> node;
         };
+    }
+
+    /// Turns ADD NOT NULL with NOT VALID or NO INHERIT into a CHECK if the column's own constraint has
+    /// another name. PostgreSQL refuses that statement, but earlier releases accepted it.
+    public AlterAction besideExisting(AlterAction action, TableDescriptor table) {
+        if (action instanceof AlterAction.AddConstraint(Constraint.NotNullOn written, int position)
+                && (written.notValid() || written.noInherit())) {
+            Name name = written.name();
+            Name column = DeclaredNotNulls.columnOf(written);
+            NotNullDescriptor existing = table.notNullOn(column.text());
+            if (name != null && existing != null && !existing.name().equals(name.text())) {
+                return new AlterAction.AddConstraint(asCheck(written, column), position);
+            }
+        }
+        return action;
     }
 
     private boolean storesStates() {

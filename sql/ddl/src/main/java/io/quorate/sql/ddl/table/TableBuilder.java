@@ -760,19 +760,21 @@ public final class TableBuilder {
     }
 
     private ColumnDescriptor withDefault(ColumnDescriptor column, Constraint.Default value) {
-        if (column.isGenerated() || column.identity() != Identity.NONE) {
+        if (column.isGenerated()) {
             throw new QuorateException(
                             ErrorCode.SYNTAX_ERROR,
-                            "both default and %s specified for column \"%s\" of table \"%s\""
-                                    .formatted(
-                                            column.isGenerated()
-                                                    ? "generation expression"
-                                                    : "identity",
-                                            column.name(),
-                                            tableName))
+                            "both default and generation expression specified for column \"%s\" of table \"%s\""
+                                    .formatted(column.name(), tableName))
                     .withPosition(value.position());
         }
-        noteReplacedDefault(column);
+        if (column.identity() == Identity.NONE) {
+            noteReplacedDefault(column);
+        } else {
+            session.notice(
+                    "01000",
+                    "the default of column \"%s\" replaces the sequence of its identity"
+                            .formatted(column.name()));
+        }
         return column.withDefault(StoredExpressions.draft(value.value()));
     }
 
