@@ -10,6 +10,7 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
@@ -541,8 +542,24 @@ final class ConstraintChecker {
             }
         }
         // Last, because the transaction awaited above may check the same values.
-        lock.accept(List.copyOf(wanted.keySet()), RowLock.UPDATE);
+        List<ByteSlice> values = new ArrayList<>(wanted.keySet());
+        wanted.values().forEach(each -> addKeysInCopies(each, values));
+        lock.accept(values, RowLock.UPDATE);
         return null;
+    }
+
+    /// Adds the value's key in the copy that REINDEX CONCURRENTLY is building. The copy may replace the index while this
+    /// transaction is open, and later transactions then lock the value only there.
+    private static void addKeysInCopies(Distinct check, List<ByteSlice> keys) {
+        TableRows rows = check.table().rows();
+        for (IndexDescriptor copy : rows.table().secondary()) {
+            if (copy.isBeingBuilt()
+                    && copy.deferral().isDeferrable()
+                    && copy.columnIds().equals(check.index().columnIds())) {
+                int[] positions = rows.table().positionsOf(copy);
+                keys.add(rows.prefix(copy, ConstraintChecks.values(check.row(), positions)));
+            }
+        }
     }
 
     private QuorateException duplicate(Distinct row) {

@@ -88,6 +88,32 @@ class OnlineIndexTest {
     }
 
     @Test
+    void writersOnBothSidesOfAReindexCannotRepeatADeferrableKey() {
+        a.run("ALTER TABLE t DROP CONSTRAINT t_pkey, ADD CONSTRAINT i PRIMARY KEY (id) DEFERRABLE");
+        int id = 100;
+        for (String level : List.of("READ COMMITTED", "REPEATABLE READ")) {
+            for (String mode : List.of("IMMEDIATE", "DEFERRED")) {
+                String insert =
+                        "BEGIN ISOLATION LEVEL %s; SET CONSTRAINTS i %s; INSERT INTO t VALUES (%d, 0)"
+                                .formatted(level, mode, id++);
+                Promise<String> rebuild = holdBeforeBackfill("REINDEX INDEX CONCURRENTLY i");
+                c.run(insert);
+                a.run("ROLLBACK");
+                cluster.world.runFor(Duration.ofSeconds(1));
+                assertThat(a.query("SELECT phase FROM pg_stat_progress_create_index"))
+                        .isEqualTo("waiting for readers before dropping");
+                Promise<String> second = a.start(insert + "; COMMIT");
+                cluster.world.runFor(Duration.ofSeconds(1));
+                assertThat(List.of(c.query("COMMIT"), cluster.promptly(second)))
+                        .as(insert)
+                        .containsExactlyInAnyOrder("", "ERROR 23505");
+                a.run("ROLLBACK");
+                assertThat(cluster.promptly(rebuild)).isEmpty();
+            }
+        }
+    }
+
+    @Test
     void theBackfillYieldsToAWriterThatOutdatesAnEntry() {
         Promise<String> build = holdBeforeBackfill("CREATE INDEX CONCURRENTLY i ON t (v)");
         c.run("BEGIN; UPDATE t SET v = 9 WHERE id = 2");
