@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.internal.trace.LockWait;
 import io.quorate.sql.internal.trace.Origin;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +51,7 @@ record Erasure(List<Name> names, List<Long> oids, List<ByteSlice> prefixes) {
         for (TableDescriptor table : Hierarchy.withPartitions(root, schema)) {
             names.add(new Name(schema.database().name(), table.schema(), table.name()));
             oids.add(table.oid());
-            for (IndexDescriptor index : table.indexes()) {
+            for (IndexDescriptor index : IndexRecords.storedIndexes(table)) {
                 oids.add(index.oid());
                 prefixes.add(Keys.ofIndex(table, index).start());
             }

@@ -243,6 +243,23 @@ class StoredHistoryTest {
     }
 
     @Test
+    void anErasureCoversTheRecordsOfAComputedIndex() {
+        Scenario.Connection admin = start();
+        admin.run("CREATE TABLE login (token text PRIMARY KEY, n int)");
+        admin.run("CREATE INDEX by_size ON login (abs(n))");
+        admin.run("INSERT INTO login VALUES ('s3cret', 0)");
+        for (int i = 0; i < 20; i++) {
+            admin.run("UPDATE login SET n = n + 1 WHERE token = 's3cret'");
+        }
+        pass(11);
+        assertThat(admin.query("SELECT first_key, last_key" + RANGES))
+                .contains("login@by_size/s3cret");
+        admin.run("ALTER TABLE login RENAME TO visit");
+        admin.run("SELECT quorate_erase_history('visit')");
+        assertThat(showingToken(admin)).isEmpty();
+    }
+
+    @Test
     void anErasureNeedsTheOwnerAndEveryNode() {
         Scenario.Connection client = start();
         client.run(
