@@ -229,11 +229,11 @@ public final class Replica implements Comparable<Replica> {
         return appliedIndex < Math.min(foundIndex, handle.status().lastIndex());
     }
 
-    /// A replica that is joining and has no leader is not behind, because its group may not want it any more.
+    /// A replica that is joining and hears from no leader is not behind, because its group may not want it any more.
     ReplicaProgress progress() {
         boolean isBehind =
                 membership.isNewcomer()
-                        ? leader() != null
+                        ? joining.isExpected()
                         : leader() == null
                                 || isInstalling()
                                 || raft.commitIndex() - appliedIndex > ReplicaProgress.LAG_MAX;

@@ -19,6 +19,9 @@ public final class Joining {
     /// A leader sends something every few ticks to a member that waits for a snapshot.
     private static final int UNWANTED_TICKS = 600;
 
+    /// After this silence, the replica no longer counts on a snapshot.
+    private static final int SILENT_TICKS = 60;
+
     private final Raft raft;
     private final ReplicaMembers membership;
     private final LongConsumer onLoss;
@@ -53,6 +56,12 @@ public final class Joining {
     /// Notes that messages of the group have arrived.
     public void heard() {
         heardAtTick = ticks;
+    }
+
+    /// Whether a leader keeps in touch. The replica hears nothing once another node has taken its
+    /// place, and never forgets its last leader by itself.
+    public boolean isExpected() {
+        return raft.leader() != Raft.NONE && ticks - heardAtTick < SILENT_TICKS;
     }
 
     /// Whether the replica still waits, and its group has been silent for long.
