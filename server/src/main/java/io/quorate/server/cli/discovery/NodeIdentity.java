@@ -12,6 +12,7 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.internal.DirectoryOrigin;
 import io.quorate.raftstore.internal.recovery.StoreIdentity;
 import io.quorate.server.net.GuestCall;
 import io.quorate.server.node.JoinService;
@@ -161,10 +162,12 @@ public final class NodeIdentity {
         }
     }
 
-    private Found startAmong(NodeId id, ClusterMap first) {
+    private Found startAmong(NodeId id, ClusterMap first) throws IOException {
         ClusterMap newest = newestMap(id, first);
         checkAdmitted(id, newest);
-        return new Found(record(id, newest), NodeDirectory.open(disk, id, first));
+        // An empty directory must reach the oracle's leader, which may have joined later.
+        ClusterMap initial = DirectoryOrigin.read(disk).hasLog() ? first : newest;
+        return new Found(record(id, newest), NodeDirectory.open(disk, id, initial));
     }
 
     private static ClusterMap firstMap(Map<NodeId, InetSocketAddress> nodes) {

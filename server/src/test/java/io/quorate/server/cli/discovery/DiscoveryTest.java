@@ -156,6 +156,19 @@ final class DiscoveryTest {
         assertServes(3);
     }
 
+    /// The oracle's leader may be a later member, and nodes of 0.5.0 tell a waiting node of none.
+    @Test
+    void aRebuildWithPeersKnowsTheLaterMembers() throws IOException, SQLException {
+        bootstrapWithPeers();
+        join(4);
+        machines.awaitReady(4);
+        machines.stop(3);
+        machines.wipe(3);
+        assertThat(machines.findWithPeers(3, 3).directory().members()).hasSize(4);
+        machines.startWithPeers(3, 3);
+        assertServes(3);
+    }
+
     @Test
     void bothSidesNameTwoClusters() throws IOException, SQLException {
         bootstrapWithPeers();

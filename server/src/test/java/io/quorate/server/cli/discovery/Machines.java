@@ -70,9 +70,12 @@ final class Machines implements AutoCloseable {
 
     /// Starts it with `--id`, and the first three machines as `--peers`.
     void startWithPeers(int machine, int id) {
-        Map<NodeId, InetSocketAddress> peers = new TreeMap<>();
-        addresses(1, 2, 3).forEach(address -> peers.put(new NodeId(peers.size() + 1), address));
-        start(machine, new NodeId(id), peers, List.of());
+        start(machine, new NodeId(id), firstPeers(), List.of());
+    }
+
+    /// Returns what a start with `--id` and `--peers` knows before it opens a node.
+    NodeIdentity.Found findWithPeers(int machine, int id) {
+        return find(data(machine), flags(machine, new NodeId(id), firstPeers(), List.of()));
     }
 
     boolean init(Duration timeout, int... machines) {
@@ -160,15 +163,28 @@ final class Machines implements AutoCloseable {
                 .toList();
     }
 
-    private void start(
+    private Map<NodeId, InetSocketAddress> firstPeers() {
+        Map<NodeId, InetSocketAddress> peers = new TreeMap<>();
+        addresses(1, 2, 3).forEach(address -> peers.put(new NodeId(peers.size() + 1), address));
+        return peers;
+    }
+
+    private NodeIdentity.Flags flags(
             int machine,
             NodeId id,
             Map<NodeId, InetSocketAddress> peers,
             List<InetSocketAddress> join) {
         InetSocketAddress listen =
                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), ports.get(machine - 1));
-        NodeIdentity.Flags flags =
-                new NodeIdentity.Flags(id, listen, Addresses.text(listen), null, peers, join);
+        return new NodeIdentity.Flags(id, listen, Addresses.text(listen), null, peers, join);
+    }
+
+    private void start(
+            int machine,
+            NodeId id,
+            Map<NodeId, InetSocketAddress> peers,
+            List<InetSocketAddress> join) {
+        NodeIdentity.Flags flags = flags(machine, id, peers, join);
         Run run = new Run(new Cancellation(), new Components(), new CompletableFuture<>());
         runs.put(machine, run);
         run.node().completeAsync(() -> open(data(machine), flags, run), Thread::startVirtualThread);
