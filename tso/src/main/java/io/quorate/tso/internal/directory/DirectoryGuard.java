@@ -42,9 +42,11 @@ public final class DirectoryGuard implements Network.PeerGuard {
         network = machine.network();
         saved = DirectoryState.read(machine.disk(), isFirstVoter);
         state = saved;
-        requireCurrent(saved, machine.node());
         network.guardWith(this);
         network.repeatHandshakes(_ -> true);
+        // Last, since peers would otherwise stay connected to this address instead of the current
+        // one.
+        requireCurrent(saved, machine.node());
     }
 
     /// Throws if one of these stopped nodes knows that another's directory is superseded. This takes
