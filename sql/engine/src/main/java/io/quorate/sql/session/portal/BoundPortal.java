@@ -64,7 +64,13 @@ public final class BoundPortal extends NamedPortal {
                         ? source.execute(rowsMax, counting)
                         : replay(remainder, rowsMax, counting);
         if (outcome instanceof Outcome.Suspended) {
-            owner.suspended(name());
+            try {
+                owner.suspended(name());
+            } catch (QuorateException refused) {
+                // The portal stays until a rollback, but nothing counts its pages any more.
+                source.close();
+                throw refused;
+            }
         }
         if (returnsRows() || statement().isEmpty()) {
             state = outcome instanceof Outcome.Suspended ? State.SUSPENDED : State.EXHAUSTED;

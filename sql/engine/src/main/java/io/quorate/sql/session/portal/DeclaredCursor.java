@@ -324,19 +324,27 @@ public final class DeclaredCursor extends NamedPortal {
 
     private void compute(int rowsMax, RowSink sink) {
         failed = true;
-        Outcome outcome =
-                source.execute(
-                        rowsMax,
-                        row -> {
-                            computed++;
-                            sink.row(row);
-                        });
-        exhausted = outcome instanceof Outcome.Complete;
-        if (exhausted) {
-            source.close();
-        } else {
-            owner.suspended(name());
+        try {
+            Outcome outcome =
+                    source.execute(
+                            rowsMax,
+                            row -> {
+                                computed++;
+                                sink.row(row);
+                            });
+            exhausted = outcome instanceof Outcome.Complete;
+            if (exhausted) {
+                source.close();
+            } else {
+                owner.suspended(name());
+            }
+            failed = false;
+        } finally {
+            if (failed) {
+                // The cursor stays until a rollback, but nothing counts its page and row any more.
+                current = null;
+                source.close();
+            }
         }
-        failed = false;
     }
 }

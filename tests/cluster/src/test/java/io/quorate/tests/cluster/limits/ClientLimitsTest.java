@@ -118,6 +118,22 @@ final class ClientLimitsTest {
         }
     }
 
+    /// A row cannot be narrowed, so most of these cursors are refused. Their transactions stay open.
+    @Test
+    void refusedCursorsKeepNoRows() throws IOException {
+        ok(
+                bystander.query(
+                        "CREATE TABLE wide AS SELECT repeat('x', 2000000) || i AS body FROM generate_series(1, 3) i"));
+        List<String> answers = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            answers.add(
+                    connect().query("BEGIN; DECLARE c NO SCROLL CURSOR FOR TABLE wide; MOVE c"));
+        }
+        assertThat(answers)
+                .anyMatch(answer -> answer.startsWith("53200"))
+                .allMatch(answer -> answer.equals("ok") || answer.startsWith("53200"));
+    }
+
     /// Runs statements on all connections at once, and ends no transaction before the last answer.
     private void assertAllAnswer(String sql, int expected) throws IOException {
         for (RawClient client : clients) {
