@@ -44,8 +44,7 @@ public final class DirectoryGuard implements Network.PeerGuard {
         state = saved;
         network.guardWith(this);
         network.repeatHandshakes(_ -> true);
-        // Last, since peers would otherwise stay connected to this address instead of the current
-        // one.
+        // Comes last, so that a refused directory keeps no connections from peers.
         requireCurrent(saved, machine.node());
     }
 
