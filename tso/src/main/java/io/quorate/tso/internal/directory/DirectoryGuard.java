@@ -42,9 +42,10 @@ public final class DirectoryGuard implements Network.PeerGuard {
         network = machine.network();
         saved = DirectoryState.read(machine.disk(), isFirstVoter);
         state = saved;
-        requireCurrent(saved, machine.node());
         network.guardWith(this);
         network.repeatHandshakes(_ -> true);
+        // Comes last, so that a refused directory keeps no connections from peers.
+        requireCurrent(saved, machine.node());
     }
 
     /// Throws if one of these stopped nodes knows that another's directory is superseded. This takes
