@@ -8,6 +8,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,14 +19,10 @@ final class Client implements AutoCloseable {
     /// The SQLSTATE of success.
     static final String SUCCESS = "00000";
 
-    /// Only detects a hang. Beside commits, a leader of 0.4.0 pauses for up to 2 s after each of a load's 160 pages.
-    private static final int ANSWER_MILLIS_MAX = 400_000;
-
     private final Connection connection;
 
     Client(String url) throws SQLException {
         connection = DriverManager.getConnection(url);
-        connection.setNetworkTimeout(Runnable::run, ANSWER_MILLIS_MAX);
     }
 
     void run(String... statements) throws SQLException {
@@ -72,6 +69,14 @@ final class Client implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /// Copies rows with their own timeout, in place of the one in the URL.
+    void copy(String table, String rows, Duration timeout) throws SQLException {
+        int usualMillis = connection.getNetworkTimeout();
+        connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
+        copy(table, rows);
+        connection.setNetworkTimeout(Runnable::run, usualMillis);
     }
 
     PGConnection postgres() throws SQLException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tools.bank.SqlStates;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,9 @@ import java.util.stream.IntStream;
 final class Traffic {
     private static final String TOTAL = "SELECT sum(balance) FROM account";
     private static final String MONEY = "30000";
+
+    /// Detects a hang of the large load, whose pages run one at a time beside slow commits.
+    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(400);
 
     private final List<String> urls;
 
@@ -264,7 +268,7 @@ final class Traffic {
     private void largeStatements(Client a, Client b) throws SQLException {
         String table = newName();
         a.run("BEGIN", "CREATE TABLE %s (id int PRIMARY KEY, body text)".formatted(table));
-        a.copy(table, rows(0, 22_000));
+        a.copy(table, rows(0, 22_000), LOAD_TIMEOUT);
         a.run("COMMIT", "CREATE UNIQUE INDEX ON %s ((-id))".formatted(table));
         b.run("CREATE INDEX CONCURRENTLY ON %s (length(body))".formatted(table));
         a.run("UPDATE %s SET body = 'short' WHERE id %% 2 = 0".formatted(table));
