@@ -3,36 +3,49 @@ package io.quorate.tests.sim.schedules;
 import io.quorate.common.env.Shortcut;
 import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.locks.SimulatedDatabase;
+import io.quorate.tests.sim.schedules.Explanation.Match;
 import io.quorate.tests.sim.schedules.History.Event;
+import io.quorate.tests.sim.schedules.Verdict.Failure;
+import io.quorate.tests.sim.schedules.Verdict.Pass;
 import io.quorate.tests.sim.slices.MovingSlices;
 import io.quorate.tests.sim.slices.SliceChanges;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One schema on a simulated cluster and on PostgreSQL, where schedules are judged and shrunk.
+/// One schema on a simulated cluster and on PostgreSQL, where schedules are judged.
 final class Comparison implements AutoCloseable {
     private final Runner postgres;
     private final long clusterSeed;
-    private final boolean hasSlices;
-    private Schema schema;
+    private final Schema schema;
+
+    /// The schedules that the last cluster has run.
+    private final List<Schedule> judged = new ArrayList<>();
+
     private Oracle oracle;
     private @Nullable SimulatedDatabase cluster;
     private @Nullable Runner quorate;
     private @Nullable SlicedCluster sliced;
     private @Nullable LostNotices lostNotices;
 
-    /// @param reason why the schedule passes or fails
-    /// @param script of a failure: what each database did
-    record Verdict(boolean passes, String reason, boolean waited, String script) {}
-
     Comparison(Runner postgres, Schema schema, long clusterSeed) {
         this.postgres = postgres;
-        hasSlices = MovingSlices.isChosen(clusterSeed, 4);
-        this.schema = hasSlices ? SlicedCluster.grouped(schema) : schema;
+        this.schema = schema;
         this.clusterSeed = clusterSeed;
         oracle = new Oracle(postgres);
+    }
+
+    /// Compares on a generated schema, whose placement gives way to moving slices for some seeds.
+    static Comparison ofGenerated(Runner postgres, Schema schema, long clusterSeed) {
+        return new Comparison(
+                postgres,
+                hasSlices(clusterSeed) ? SlicedCluster.grouped(schema) : schema,
+                clusterSeed);
+    }
+
+    private static boolean hasSlices(long clusterSeed) {
+        return MovingSlices.isChosen(clusterSeed, 4);
     }
 
     /// The first candidate in which a session waits on PostgreSQL, where a run is cheap, or else the last.
@@ -47,27 +60,29 @@ final class Comparison implements AutoCloseable {
     }
 
     Verdict judge(Schedule schedule) {
-        History ours;
-        String check;
         try {
-            Runner runner = open();
-            if (sliced != null) {
-                sliced.betweenSchedules();
-            }
-            ours = runner.run(schedule);
-            if (sliced != null && ours.has(Comparison::lacksSnapshot) && sliced.awaitRecovery()) {
-                ours = runner.run(schedule);
-            }
-            check = runner.checkTables();
-            runner.checkTraces();
+            return compare(schedule);
         } catch (AssertionError broken) {
             close();
-            return new Verdict(
-                    false,
-                    String.valueOf(broken.getMessage()),
-                    false,
-                    schema.script() + "# " + schedule);
+            return new Failure(String.valueOf(broken.getMessage()), "");
+        } finally {
+            judged.add(schedule);
         }
+    }
+
+    private Verdict compare(Schedule schedule) {
+        Runner runner = open();
+        if (sliced != null) {
+            sliced.betweenSchedules();
+        }
+        History ours = runner.run(schedule);
+        boolean runsAgain =
+                sliced != null && ours.has(Comparison::lacksSnapshot) && sliced.awaitRecovery();
+        if (runsAgain) {
+            ours = runner.run(schedule);
+        }
+        String check = runner.checkTables();
+        runner.checkTraces();
 
         String fault;
         if (check.startsWith("ERROR")) {
@@ -81,21 +96,24 @@ final class Comparison implements AutoCloseable {
                                 || event.failedWith("0A"))) {
             fault = "an internal error, or a statement that is not supported";
         } else {
-            Optional<String> reason = oracle.explain(schedule, ours);
-            if (reason.isPresent()) {
-                return new Verdict(true, reason.get(), ours.has(Event::waited), "");
+            Optional<Explanation> explanation = oracle.explain(schedule, ours);
+            if (explanation.isPresent()) {
+                return new Pass(
+                        runsAgain ? Match.SECOND_RUN : explanation.get(), ours.has(Event::waited));
             }
             fault = "no run on PostgreSQL has this outcome";
         }
-        return new Verdict(
-                false,
+        return new Failure(
                 fault,
-                ours.has(Event::waited),
-                schema.script()
-                        + "\n== on Quorate\n"
+                "== on Quorate\n"
                         + ours.script()
                         + "\n== on PostgreSQL\n"
                         + oracle.run(schedule).script());
+    }
+
+    /// Returns the script that repeats all that the last cluster has run.
+    ScheduleScript script() {
+        return new ScheduleScript(clusterSeed, schema, List.copyOf(judged));
     }
 
     /// A snapshot of transaction ids may fail just after a node has died, and must succeed when it is repeated later.
@@ -113,48 +131,16 @@ final class Comparison implements AutoCloseable {
         return lostNotices == null ? 0 : lostNotices.count();
     }
 
-    /// Removes steps and settings for as long as the schedule fails for the same reason.
-    ///
-    /// @param withSchema also removes definitions, each of which costs a new cluster
-    Verdict shrink(Schedule schedule, Verdict failure, boolean withSchema) {
-        for (Schedule simpler : schedule.simplifications()) {
-            Verdict verdict = judge(simpler);
-            if (verdict.reason().equals(failure.reason())) {
-                return shrink(simpler, verdict, withSchema);
-            }
-        }
-        return withSchema ? shrinkSchema(schedule, failure) : failure;
-    }
-
-    private Verdict shrinkSchema(Schedule schedule, Verdict failure) {
-        Verdict smallest = failure;
-        for (String statement :
-                Stream.concat(schema.definitions().stream(), schema.placement().stream())
-                        .toList()
-                        .reversed()) {
-            Schema before = schema;
-            schema = schema.without(statement);
-            close();
-            Verdict verdict = judge(schedule);
-            if (verdict.reason().equals(failure.reason())) {
-                smallest = verdict;
-            } else {
-                schema = before;
-            }
-        }
-        close();
-        return smallest;
-    }
-
     private Runner open() {
         if (quorate == null) {
+            judged.clear();
             postgres.install(schema);
             oracle = new Oracle(postgres);
             cluster =
-                    hasSlices
+                    hasSlices(clusterSeed)
                             ? new SimulatedDatabase(clusterSeed, MovingSlices::cluster)
                             : new SimulatedDatabase(clusterSeed);
-            sliced = hasSlices ? new SlicedCluster(cluster) : null;
+            sliced = hasSlices(clusterSeed) ? new SlicedCluster(cluster) : null;
             if (clusterSeed % 2 == 1) {
                 cluster.decline(Shortcut.LOCAL_BUILD);
             }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /// The stated differences from PostgreSQL. None accepts a history: each replaces the statements that it covers, and
 /// PostgreSQL must still reproduce all other answers and the final rows. They apply cumulatively, in this order.
-enum Difference {
+enum Difference implements Explanation {
     /// Above READ COMMITTED and in optimistic mode, a writer may get 40001 beside another writer, and any transaction beside DDL.
     /// In any mode, so may the second writer of a large object, which gets an internal error in PostgreSQL.
     SERIALIZATION_FAILURE {

@@ -168,7 +168,7 @@ record History(List<Settings> sessions, List<Event> events, Map<String, String> 
         return answer.isEmpty() ? step : step + " => " + answer;
     }
 
-    private static String name(int session) {
+    static String name(int session) {
         return Character.toString('a' + session);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.tests.sim.schedules;
 
+import io.quorate.tests.sim.schedules.Explanation.Match;
 import io.quorate.tests.sim.schedules.History.Event;
 import io.quorate.tests.sim.schedules.Schedule.Settings;
 import io.quorate.tests.sim.schedules.Schedule.Step;
@@ -15,11 +16,6 @@ import java.util.stream.Stream;
 
 /// Searches for a run on PostgreSQL that has the answers and final rows of a history of Quorate.
 final class Oracle {
-    static final String SAME = "as on PostgreSQL";
-    private static final String STATEMENT_ORDER = "as if a waiting statement had been sent later";
-    private static final String SERIAL_ORDER = "as in a serial order";
-    private static final String NO_FALSE_CONFLICT = "as without PostgreSQL's false conflicts";
-
     /// The likeliest orders of every variant of a history are tried first, and then the others.
     private static final List<Integer> ORDERS_MAX = List.of(2, 150);
 
@@ -34,12 +30,12 @@ final class Oracle {
     }
 
     /// Says why the outcome is right; empty if it is not.
-    Optional<String> explain(Schedule schedule, History ours) {
+    Optional<Explanation> explain(Schedule schedule, History ours) {
         runs.keySet().retainAll(Set.of(schedule));
         if (ours.hasOutcomeOf(run(schedule))) {
-            return Optional.of(SAME);
+            return Optional.of(Match.SAME);
         }
-        Optional<String> reason = search(ours, ORDERS_MAX);
+        Optional<Explanation> reason = search(ours, ORDERS_MAX);
         boolean mayRace = ours.events().stream().filter(Event::waited).count() > 1;
         for (int race = 0; mayRace && reason.isEmpty() && race < RACES_MAX; race++) {
             runs.clear();
@@ -48,9 +44,9 @@ final class Oracle {
         return reason;
     }
 
-    private Optional<String> search(History ours, List<Integer> limits) {
+    private Optional<Explanation> search(History ours, List<Integer> limits) {
         for (int limit : limits) {
-            Optional<String> order = findOrder(ours, limit);
+            Optional<Explanation> order = findOrder(ours, limit);
             if (order.isPresent()) {
                 return order;
             }
@@ -59,7 +55,7 @@ final class Oracle {
                 for (History next :
                         List.of(difference.removePart(variant), difference.remove(variant, this))) {
                     if (!next.equals(variant) && findOrder(next, limit).isPresent()) {
-                        return Optional.of("difference " + difference);
+                        return Optional.of(difference);
                     }
                     variant = next;
                 }
@@ -67,7 +63,7 @@ final class Oracle {
             if (saw(event -> event.failedWith("40001"))
                     && isSerializable(variant, limit)
                     && findOrder(withoutPredicateLocks(variant), limit).isPresent()) {
-                return Optional.of(NO_FALSE_CONFLICT);
+                return Optional.of(Match.NO_FALSE_CONFLICT);
             }
         }
         return Optional.empty();
@@ -82,15 +78,15 @@ final class Oracle {
         return runs.values().stream().anyMatch(run -> run.has(condition));
     }
 
-    private Optional<String> findOrder(History history, int limit) {
+    private Optional<Explanation> findOrder(History history, int limit) {
         Stream<List<Event>> statements =
                 Stream.concat(
                         Stream.of(history.events()),
                         orders(byEnd(history).stream().map(List::of).toList(), limit).stream());
         if (statements.anyMatch(order -> reproduces(history, order))) {
-            return Optional.of(STATEMENT_ORDER);
+            return Optional.of(Match.STATEMENT_ORDER);
         }
-        return hasSerialOrder(history, limit) ? Optional.of(SERIAL_ORDER) : Optional.empty();
+        return hasSerialOrder(history, limit) ? Optional.of(Match.SERIAL_ORDER) : Optional.empty();
     }
 
     private boolean hasSerialOrder(History history, int limit) {

@@ -48,7 +48,8 @@ class OracleTest {
                 assertThat(explain(oracle, settings, "", 10)).isEmpty();
                 assertThat(explain(oracle, settings, "ERROR 40001", 11)).isEmpty();
             }
-            assertThat(explain(oracle, optimistic, "ERROR 40001", 1)).isPresent();
+            assertThat(explain(oracle, optimistic, "ERROR 40001", 1))
+                    .contains(Difference.SERIALIZATION_FAILURE);
             for (String error :
                     List.of("ERROR 40001", "ERROR 40P01", "ERROR 23503", "ERROR 55P03")) {
                 assertThat(explain(oracle, Settings.DEFAULT, error, 1)).as(error).isEmpty();
@@ -60,7 +61,7 @@ class OracleTest {
     }
 
     /// Judges a transaction that reads a row beside an open TRUNCATE, and inserts one after its commit.
-    private static Optional<String> explainOldRead(Oracle oracle, String end) {
+    private static Optional<Explanation> explainOldRead(Oracle oracle, String end) {
         List<Step> steps =
                 List.of(
                         new Step(0, 0, 0, Kind.BOUNDARY, "BEGIN", ""),
@@ -87,7 +88,7 @@ class OracleTest {
     }
 
     /// Judges two SERIALIZABLE transactions that both commit, though each has missed the other's row.
-    private static Optional<String> explainWriteSkew(Oracle oracle) {
+    private static Optional<Explanation> explainWriteSkew(Oracle oracle) {
         List<Step> steps =
                 List.of(
                         new Step(0, 0, 0, Kind.BOUNDARY, "BEGIN", ""),
@@ -107,7 +108,7 @@ class OracleTest {
     }
 
     /// Judges a history in which the second increment has that answer, and the counter ends at that value.
-    private static Optional<String> explain(
+    private static Optional<Explanation> explain(
             Oracle oracle, Settings settings, String answer, int counter) {
         Schedule schedule =
                 new Schedule(Collections.nCopies(Runner.SESSIONS, settings), INCREMENTS);

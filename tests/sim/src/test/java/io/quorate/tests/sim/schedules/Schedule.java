@@ -50,6 +50,10 @@ record Schedule(List<Settings> sessions, List<Step> steps) {
         Step withSql(String other) {
             return new Step(id, session, transaction, kind, other, "");
         }
+
+        Step withUndo(String other) {
+            return new Step(id, session, transaction, kind, sql, other);
+        }
     }
 
     Schedule without(Predicate<Step> removed) {

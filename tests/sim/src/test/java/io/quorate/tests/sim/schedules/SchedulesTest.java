@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
+import io.quorate.testing.Tier;
 import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.locks.PostgresDatabase;
 import io.quorate.tests.sim.slices.SliceChanges;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +29,7 @@ class SchedulesTest {
     private final boolean keepsGoing = Boolean.getBoolean("quorate.keepGoing");
     private final Pattern schemas =
             Pattern.compile(System.getProperty("quorate.schemas", ""), Pattern.DOTALL);
-    private final Map<String, Integer> counts = new TreeMap<>();
+    private final Ceilings passes = new Ceilings();
     private final List<Long> failedSeeds = new ArrayList<>();
     private final LostNotices.Total lostNotices = new LostNotices.Total();
     private int withWaits;
@@ -46,10 +46,14 @@ class SchedulesTest {
                 next = runOnOneSchema(postgres, next.getAsLong(), seeds);
             }
         }
-        int total = counts.values().stream().mapToInt(Integer::intValue).sum();
+        int total = passes.total() + failedSeeds.size();
         assertThat(total).as("schedules run").isPositive();
-        System.out.printf("%d schedules, %d with waits: %s%n", total, withWaits, counts);
+        System.out.printf("%d schedules, %d with waits: %s%n", total, withWaits, passes);
         assertThat(failedSeeds).as("failed seeds").isEmpty();
+        // The ceilings hold for the whole grammar, not for the schemas that have one feature.
+        if (schemas.pattern().isEmpty()) {
+            passes.judge();
+        }
         if (schemas.pattern().isEmpty() && total >= 4 * SEEDS_PER_SCHEMA) {
             assertThat(withReferenceTables).as("schedules with reference tables").isPositive();
         }
@@ -58,45 +62,51 @@ class SchedulesTest {
     }
 
     /// Runs `first` and the following seeds of its schema, and returns the next seed.
-    private OptionalLong runOnOneSchema(Runner postgres, long first, Seeds seeds) {
+    private OptionalLong runOnOneSchema(Runner postgres, long first, Seeds seeds)
+            throws IOException {
         long schemaSeed = first / SEEDS_PER_SCHEMA;
         Grammar grammar = Features.draw(schemaSeed);
         if (!schemas.matcher(grammar.schema.script()).find()) {
             return seeds.draw();
         }
         OptionalLong next = OptionalLong.of(first);
-        try (Comparison comparison = new Comparison(postgres, grammar.schema, schemaSeed)) {
+        try (Comparison comparison = Comparison.ofGenerated(postgres, grammar.schema, schemaSeed)) {
             for (;
                     next.isPresent() && next.getAsLong() / SEEDS_PER_SCHEMA == schemaSeed;
                     next = seeds.draw()) {
                 long seed = next.getAsLong();
                 if (seed % SEEDS_PER_PROGRESS_LINE == 0) {
-                    System.out.printf("before seed %d: %s%n", seed, counts);
+                    System.out.printf("before seed %d: %s%n", seed, passes);
                 }
                 Schedule schedule = comparison.choose(Schedules.candidates(grammar, seed));
-                Comparison.Verdict verdict = comparison.judge(schedule);
-                counts.merge(verdict.passes() ? verdict.reason() : "failed", 1, Integer::sum);
-                withWaits += verdict.waited() ? 1 : 0;
                 withReferenceTables += grammar.schema.hasReferenceTables() ? 1 : 0;
-                if (!verdict.passes()) {
-                    String report =
-                            "# -Dquorate.seed=%d: %s%n%s"
-                                    .formatted(
-                                            seed,
-                                            verdict.reason(),
-                                            comparison
-                                                    .shrink(schedule, verdict, !keepsGoing)
-                                                    .script());
-                    if (!keepsGoing) {
-                        throw new AssertionError(report);
+                switch (comparison.judge(schedule)) {
+                    case Verdict.Pass pass -> {
+                        passes.add(pass.explanation());
+                        withWaits += pass.waited() ? 1 : 0;
                     }
-                    System.out.println(report);
-                    failedSeeds.add(seed);
+                    case Verdict.Failure failure ->
+                            report(
+                                    seed,
+                                    Shrinker.shrink(postgres, comparison, failure, !keepsGoing));
                 }
             }
             slices = slices.plus(comparison.sliceChanges());
             lostNotices.add(comparison.lostNotices());
         }
         return next;
+    }
+
+    /// Reports the script of a failed seed. The long tier also keeps it for [KeptSchedulesTest].
+    private void report(long seed, String script) throws IOException {
+        String report = "# -Dquorate.seed=" + seed + "\n" + script;
+        if (Tier.isLong()) {
+            Files.writeString(ScheduleScript.FOLDER.resolve("seed-" + seed + ".txt"), report);
+        }
+        if (!keepsGoing) {
+            throw new AssertionError(report);
+        }
+        System.out.println(report);
+        failedSeeds.add(seed);
     }
 }
