@@ -31,6 +31,9 @@ final class SlicedCluster {
     /// Until a killed node has returned, and its old lock lease has ended.
     private static final Duration FAILURE_LASTS = Duration.ofSeconds(15);
 
+    /// More time for placement before each schedule, until a slice's leader has moved once.
+    private static final Duration FIRST_MOVE_WAIT = Duration.ofSeconds(1);
+
     private final SimWorld world;
     private final Cluster cluster;
     private final MovingSlices slices;
@@ -65,6 +68,7 @@ final class SlicedCluster {
     /// Lets placement go on, and sometimes kills a node without sessions. It returns during a later schedule.
     void betweenSchedules() {
         world.runFor(Duration.ofMillis(random.nextInt(500)));
+        world.runUntil(() -> changes().leaderMoves() > 0, FIRST_MOVE_WAIT);
         List<NodeId> spares = slices.nodes().subList(Cluster.NODES.size(), slices.nodes().size());
         if (!spares.isEmpty()
                 && spares.stream().allMatch(node -> world.machine(node).up())
