@@ -35,7 +35,7 @@ class CeilingsTest {
     @Test
     void everyWeakerWayOfPassingHasACeiling() {
         Stream.<Explanation>concat(Stream.of(Match.values()), Stream.of(Difference.values()))
-                .filter(explanation -> explanation != Match.SAME)
+                .filter(explanation -> !explanation.equals(Match.SAME))
                 .forEach(explanation ->
                         assertThatThrownBy(run(explanation, 400, 2_000)::judge)
                                 .hasMessageContaining(explanation + " explains 400"));

@@ -5,8 +5,8 @@ import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.locks.SimulatedDatabase;
 import io.quorate.tests.sim.schedules.Explanation.Match;
 import io.quorate.tests.sim.schedules.History.Event;
-import io.quorate.tests.sim.schedules.Verdict.Failure;
-import io.quorate.tests.sim.schedules.Verdict.Pass;
+import io.quorate.tests.sim.schedules.Judgement.Failure;
+import io.quorate.tests.sim.schedules.Judgement.Pass;
 import io.quorate.tests.sim.slices.MovingSlices;
 import io.quorate.tests.sim.slices.SliceChanges;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ final class Comparison implements AutoCloseable {
         return candidates.getLast();
     }
 
-    Verdict judge(Schedule schedule) {
+    Judgement judge(Schedule schedule) {
         try {
             return compare(schedule);
         } catch (AssertionError broken) {
@@ -70,7 +70,7 @@ final class Comparison implements AutoCloseable {
         }
     }
 
-    private Verdict compare(Schedule schedule) {
+    private Judgement compare(Schedule schedule) {
         Runner runner = open();
         if (sliced != null) {
             sliced.betweenSchedules();

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.tests.sim.locks.PostgresDatabase;
 import io.quorate.tests.sim.schedules.Explanation.Match;
+import io.quorate.tests.sim.schedules.Judgement.Failure;
+import io.quorate.tests.sim.schedules.Judgement.Pass;
 import io.quorate.tests.sim.schedules.Schedule.Step;
-import io.quorate.tests.sim.schedules.Verdict.Failure;
-import io.quorate.tests.sim.schedules.Verdict.Pass;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,8 +77,8 @@ class KeptSchedulesTest {
         check(file, openReason, script.replay(postgres));
     }
 
-    private static void check(Path file, Optional<String> openReason, Verdict verdict) {
-        switch (verdict) {
+    private static void check(Path file, Optional<String> openReason, Judgement judgement) {
+        switch (judgement) {
             case Pass _ ->
                     assertThat(openReason)
                             .as("%s passes now, so remove its line \"%s\"", file, OPEN)

@@ -28,10 +28,10 @@ record ScheduleScript(long clusterSeed, Schema schema, List<Schedule> schedules)
     private static final Pattern STEP = Pattern.compile("([a-d])(\\d+) ([a-z]+)");
 
     /// Judges the schedules on a new cluster. Returns the first failure, or else the last pass.
-    Verdict replay(Runner postgres) {
+    Judgement replay(Runner postgres) {
         try (Comparison comparison = new Comparison(postgres, schema, clusterSeed)) {
             for (Schedule earlier : schedules.subList(0, schedules.size() - 1)) {
-                if (comparison.judge(earlier) instanceof Verdict.Failure failure) {
+                if (comparison.judge(earlier) instanceof Judgement.Failure failure) {
                     return failure;
                 }
             }

@@ -81,14 +81,15 @@ class SchedulesTest {
                 Schedule schedule = comparison.choose(Schedules.candidates(grammar, seed));
                 withReferenceTables += grammar.schema.hasReferenceTables() ? 1 : 0;
                 switch (comparison.judge(schedule)) {
-                    case Verdict.Pass pass -> {
+                    case Judgement.Pass pass -> {
                         passes.add(pass.explanation());
                         withWaits += pass.waited() ? 1 : 0;
                     }
-                    case Verdict.Failure failure ->
+                    case Judgement.Failure failure ->
                             report(
                                     seed,
-                                    Shrinker.shrink(postgres, comparison, failure, !keepsGoing));
+                                    ScheduleShrinker.shrink(
+                                            postgres, comparison, failure, !keepsGoing));
                 }
             }
             slices = slices.plus(comparison.sliceChanges());

@@ -1,6 +1,6 @@
 package io.quorate.tests.sim.schedules;
 
-import io.quorate.tests.sim.schedules.Verdict.Failure;
+import io.quorate.tests.sim.schedules.Judgement.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Reduces a failed schedule to a small script that fails for the same reason on a new cluster.
-final class Shrinker {
+final class ScheduleShrinker {
     private final Runner postgres;
 
     /// The smallest script so far, and its failure.
@@ -17,7 +17,7 @@ final class Shrinker {
 
     private Failure failure;
 
-    private Shrinker(Runner postgres, ScheduleScript script, Failure failure) {
+    private ScheduleShrinker(Runner postgres, ScheduleScript script, Failure failure) {
         this.postgres = postgres;
         this.script = script;
         this.failure = failure;
@@ -38,7 +38,7 @@ final class Shrinker {
         comparison.close();
 
         // A failure may depend on what earlier schedules have left, such as a cached plan.
-        Shrinker shrinker = new Shrinker(postgres, whole, failure);
+        ScheduleShrinker shrinker = new ScheduleShrinker(postgres, whole, failure);
         boolean failsAlone = shrinker.adopts(whole.with(List.of(shortest)));
         if (!failsAlone && !shrinker.adopts(whole)) {
             return "# The failure did not recur on a new cluster.\n" + shrinker.text();
