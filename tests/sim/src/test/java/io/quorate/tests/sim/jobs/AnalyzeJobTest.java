@@ -64,9 +64,16 @@ final class AnalyzeJobTest {
         assertThat(cluster.scenario.metric(3, "quorate_sql_job_tasks_total"))
                 .isGreaterThan(tasksBefore);
 
-        TableSample part = sample(new TableSampler.Limits(0, 500_000, 32, 6_000));
+        TableSampler.Limits windows = new TableSampler.Limits(0, 500_000, 32, 6_000);
+        TableSample part = sample(windows);
         assertThat(part.read().rowsRead()).isLessThan(3_000);
-        assertThat(part.tableRows()).isCloseTo(16_000, withinPercentage(6));
+        // The windows are random, so only many estimates show the size of the error.
+        double meanSquaredError =
+                IntStream.range(0, 40)
+                        .mapToDouble(_ -> Math.pow(sample(windows).tableRows() / 16_000.0 - 1, 2))
+                        .average()
+                        .orElseThrow();
+        assertThat(Math.sqrt(meanSquaredError)).isLessThan(0.045);
         List<Double> distinct = List.of(16_000.0, 4_000.0, 17.0, 7.0, 2_048.0);
         for (int column = 0; column < distinct.size(); column++) {
             assertThat(whole.distinct(column)).isCloseTo(distinct.get(column), withinPercentage(3));
