@@ -188,10 +188,35 @@ final class LockWaiting {
                 leadership.current() == null ? routing.notLeading() : routing.staleEpoch(header);
         Wake wake = stale == null ? limit.await(waiter) : null;
         if (wake == null) {
-            waiters.delist(waiter);
+            if (stale == null
+                    && waiter.claim().kind() == Claim.Kind.ONE_KEY
+                    && !Cancellation.isWanted()) {
+                keepPlace(waiter);
+            } else {
+                waiters.delist(waiter);
+            }
             wake = waiter.wake().peek();
         }
         return wake == null && stale != null ? new Wake.Rerouted(stale) : wake;
+    }
+
+    /// Keeps a waiter's turn for a moment after its slice has ended, because its gateway will
+    /// probably ask again. If the turn comes meanwhile, the next in line is woken only afterwards.
+    private void keepPlace(LockWaiters.Waiter waiter) {
+        LockWaiters.Waiter placeholder = waiters.stepOut(waiter);
+        if (placeholder != null) {
+            Env env = context.env();
+            env.tasks()
+                    .start(
+                            "keep-lock-place",
+                            () -> {
+                                env.tasks().sleepNanos(GRACE_NANOS);
+                                waiters.delist(placeholder);
+                                if (placeholder.wake().isDone()) {
+                                    waiters.wakeFirst(placeholder.key());
+                                }
+                            });
+        }
     }
 
     private @Nullable Wake awaitTraced(

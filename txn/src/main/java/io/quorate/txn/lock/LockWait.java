@@ -193,7 +193,7 @@ public final class LockWait implements AutoCloseable {
         return holdsLocks && detector.hasRecentDeadlock();
     }
 
-    /// A waiter is out of the queue between slices, so a slice has to outlast a slow commit. Later slices also outlast the next
+    /// A waiter keeps its place only briefly between slices, so a slice has to outlast a slow commit. Later slices also outlast the next
     /// holder's lock, or newcomers could always overtake.
     private long slackMillis(long waitedMillis) {
         long slack = Slack.millis(env);

@@ -39,7 +39,9 @@ public final class LockWaiters {
             ONE_KEY,
             SEVERAL_KEYS,
             /// It is woken also out of turn: if the holder committed, it has failed.
-            PREWRITE
+            PREWRITE,
+            /// It keeps the place of a request that will probably be repeated.
+            PLACEHOLDER
         }
     }
 
@@ -76,6 +78,9 @@ public final class LockWaiters {
         lock.lock();
         try {
             List<Waiter> queue = queues.computeIfAbsent(key, _ -> new ArrayList<>(2));
+            queue.removeIf(other ->
+                    other.claim.kind == Claim.Kind.PLACEHOLDER
+                            && other.claim.start.equals(claim.start));
             int place = queue.size();
             while (place > 0 && claim.start.isBefore(queue.get(place - 1).claim.start)) {
                 place--;
@@ -97,6 +102,29 @@ public final class LockWaiters {
                 queue.removeIf(other -> other == waiter);
                 forgetIfEmpty(waiter.key, queue);
             }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Leaves the line like [#delist], but puts a placeholder there if others wait too. The
+    /// placeholder takes the waiter's turn, and goes when the same transaction enlists again.
+    ///
+    /// @return the placeholder, which the caller has to delist; null if there is none
+    public @Nullable Waiter stepOut(Waiter waiter) {
+        lock.lock();
+        try {
+            List<Waiter> queue = queues.get(waiter.key);
+            int place = queue == null ? -1 : queue.indexOf(waiter);
+            if (queue == null || place < 0 || queue.size() == 1 || waiter.isBehindSharer) {
+                delist(waiter);
+                return null;
+            }
+            Claim kept = new Claim(waiter.claim.start, waiter.claim.mode, Claim.Kind.PLACEHOLDER);
+            queue.set(
+                    place,
+                    new Waiter(waiter.key, kept, false, new Promise<>(), new AtomicBoolean()));
+            return queue.get(place);
         } finally {
             lock.unlock();
         }

@@ -1,0 +1,51 @@
+package io.quorate.tests.sim.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// A wait for a row consists of slices, between which the waiter is back on its gateway.
+final class RowQueueTest {
+    private final SimulatedDatabase database = new SimulatedDatabase(1);
+
+    @AfterEach
+    void close() {
+        database.close();
+    }
+
+    @Test
+    void theFirstWaiterKeepsItsTurnBetweenTwoSlices() {
+        Session holder = database.connect(0);
+        Session first = database.connect(1);
+        Session second = database.connect(2);
+        run(holder, "CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t VALUES (1, 0)");
+        String append = "UPDATE t SET v = v * 10 + %d WHERE id = 1; COMMIT";
+        List<Integer> overtakenAtMicros = new ArrayList<>();
+        for (int micros = 0; micros < 30_000; micros += 500) {
+            run(holder, "BEGIN; UPDATE t SET v = 1 WHERE id = 1");
+            // Waiters queue by start timestamp, which these statements draw.
+            run(first, "BEGIN; SELECT txid_current()");
+            run(second, "BEGIN; SELECT txid_current()");
+            first.send(append.formatted(2));
+            database.world().runFor(Duration.ofMillis(10));
+            second.send(append.formatted(3));
+            database.world().runFor(Duration.ofMillis(5).plusNanos(micros * 1_000L));
+            run(holder, "COMMIT");
+            assertThat(first.answer() + second.answer()).isEmpty();
+            if (!run(holder, "SELECT v FROM t").equals("123")) {
+                overtakenAtMicros.add(micros);
+            }
+        }
+        assertThat(overtakenAtMicros).isEmpty();
+    }
+
+    private static String run(Session session, String statements) {
+        session.send(statements);
+        return session.answer();
+    }
+}
