@@ -44,13 +44,12 @@ public record ComputedData(
         return new ComputedData(indexesVersion, rowsVersion, entries, problems);
     }
 
-    /// The record of a copy. The problems name the original, so the upgrade has to find them again.
-    /// It does, because a problem leaves an index outdated, or `rowsVersion` behind.
+    /// Returns the record of a copy, which has the problems of its original.
     public ComputedData renumbered(IdMap ids) {
         List<Entries> copied =
                 outdated.stream()
                         .map(each -> new Entries(ids.id(each.storage()), each.keyId()))
                         .toList();
-        return new ComputedData(indexesVersion, rowsVersion, copied, List.of());
+        return new ComputedData(indexesVersion, rowsVersion, copied, problems);
     }
 }
