@@ -13,8 +13,6 @@
 
   <properties>
     <test.forks>2</test.forks>
-    <!-- SessionScriptTest takes longest. If it starts late, the other fork idles. -->
-    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>

@@ -6,6 +6,7 @@ public final class HeapBudget {
     private static final long MESSAGE_BYTES_MAX = 0x3fff_fffe;
 
     private final long heapBytes;
+    private final long spillableBytesMax;
     private final MemoryPool total;
     private final MemoryPool clients;
     private final MemoryPool sessions;
@@ -15,6 +16,12 @@ public final class HeapBudget {
     private final MemoryPool vectorCache;
 
     public HeapBudget(long heapBytes) {
+        this(heapBytes, Long.MAX_VALUE);
+    }
+
+    /// @param spillableBytesMax see [#spillableBytesMax()]
+    public HeapBudget(long heapBytes, long spillableBytesMax) {
+        this.spillableBytesMax = spillableBytesMax;
         this.heapBytes = heapBytes;
         total = new MemoryPool("total memory", heapBytes / 4 * 3, null);
         clients = new MemoryPool("client memory", heapBytes / 2, total);
@@ -62,6 +69,12 @@ public final class HeapBudget {
     /// The cached centroids and postings of vector indexes.
     public MemoryPool vectorCache() {
         return vectorCache;
+    }
+
+    /// Caps the rows that a node's queries hold before they spill to disk, below the node's share of
+    /// the heap. At 0 every operator spills.
+    public long spillableBytesMax() {
+        return spillableBytesMax;
     }
 
     public long vectorCacheBytesMax() {

@@ -303,6 +303,10 @@ public final class QuorateSql
         return schemas.leases().current();
     }
 
+    Services services() {
+        return services;
+    }
+
     /// The setting `replica_copy_rate`.
     public long replicaCopyBytesPerSecond() {
         return ClusterSettings.replicaCopyBytesPerSecond(schemas.leases().current());
@@ -452,7 +456,7 @@ public final class QuorateSql
         components.start(services.sequences()::start, services.sequences()::stop);
         components.start(jobs()::start, jobs()::stop);
         components.start(services.usage()::start, services.usage()::stop);
-        services.statistics().start();
+        components.start(services.statistics()::start, services.statistics()::stop);
         components.start(delegates::start, delegates::close);
         jobs().schedule(
                         new BackgroundUpgrade(

@@ -2,6 +2,7 @@ package io.quorate.sql.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sql.script.SessionScript;
 import io.quorate.testing.DefaultTier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,17 +22,14 @@ class ScriptRecordingTest {
 
     @Test
     void recordsMissingAnswers() throws IOException, InterruptedException {
-        Path inModule = Path.of("src/test/resources/sessions");
-        Path folder =
-                Files.isDirectory(inModule) ? inModule : Path.of("sql/engine").resolve(inModule);
         for (String name : System.getProperty("quorate.record").split(",")) {
-            Path script = folder.resolve(name + ".txt");
+            Path script = SessionScript.folder().resolve(name + ".txt");
             assertThat(script).exists();
             try (PostgresServer server = PostgresServer.start(majorOf(script));
                     PostgresConnection postgres =
                             connect(server, Files.readAllLines(script).getFirst())) {
                 List<String> blocks = new ArrayList<>();
-                for (String block : Files.readString(script).strip().split("\n\n+")) {
+                for (String block : SessionScript.read(script).blocks()) {
                     blocks.add(block.startsWith("#") ? block : answered(block, postgres));
                 }
                 Files.writeString(script, String.join("\n\n", blocks) + "\n");

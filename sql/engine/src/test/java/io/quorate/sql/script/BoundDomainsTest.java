@@ -26,19 +26,19 @@ final class BoundDomainsTest {
 
     @Test
     void theCheckBeginsNoTransaction() {
-        SessionScriptTest.answer(session, "CREATE DOMAIN d AS int CHECK (VALUE > 0)");
+        Statements.answer(session, "CREATE DOMAIN d AS int CHECK (VALUE > 0)");
         assertThat(answer("SELECT $1", "2")).isEqualTo("[2]");
         assertThat(answer("SELECT $1", "0")).isEqualTo("23514");
         Prepared prepared = prepare("SELECT $1");
         session.attend(() -> bind(prepared, "1")).close();
         // Like AS OF SYSTEM TIME, this fails once there is a snapshot.
-        assertThat(SessionScriptTest.answer(session, "BEGIN ISOLATION LEVEL SERIALIZABLE"))
+        assertThat(Statements.answer(session, "BEGIN ISOLATION LEVEL SERIALIZABLE"))
                 .containsExactly("BEGIN");
     }
 
     @Test
     void whatTheCheckWritesEndsWithTheStatement() {
-        SessionScriptTest.answer(
+        Statements.answer(
                 session,
                 """
                 CREATE TABLE seen (n int);
@@ -47,12 +47,12 @@ final class BoundDomainsTest {
                 """);
         assertThat(answer("SELECT 1 / $1", "1")).isEqualTo("[1]");
         assertThat(answer("SELECT 1 / $1", "0")).isEqualTo("22012");
-        assertThat(SessionScriptTest.answer(session, "TABLE seen")).containsExactly("n", "1");
+        assertThat(Statements.answer(session, "TABLE seen")).containsExactly("n", "1");
     }
 
     /// The parameter has the domain `d`.
     private Prepared prepare(String sql) {
-        String oid = SessionScriptTest.answer(session, "SELECT 'd'::regtype::oid").getLast();
+        String oid = Statements.answer(session, "SELECT 'd'::regtype::oid").getLast();
         return session.attend(() -> session.prepare(sql, new int[] {Integer.parseInt(oid)}));
     }
 

@@ -115,14 +115,14 @@ final class BuiltInVersionsTest {
         node.setClusterVersion(3);
         try (Session session = open()) {
             for (String old : List.of("role = quorate", "app.tenant = 1", "TimeZone = 'UTC'")) {
-                assertThat(SessionScriptTest.answer(session, create.formatted(old)))
+                assertThat(Statements.answer(session, create.formatted(old)))
                         .containsExactly("CREATE FUNCTION");
             }
             String later = create.formatted("transaction_timeout = 5");
-            assertThat(SessionScriptTest.answer(session, later).getFirst())
+            assertThat(Statements.answer(session, later).getFirst())
                     .endsWith("needs cluster version 4");
             node.setClusterVersion(4);
-            assertThat(SessionScriptTest.answer(session, later)).containsExactly("CREATE FUNCTION");
+            assertThat(Statements.answer(session, later)).containsExactly("CREATE FUNCTION");
         }
     }
 
@@ -194,8 +194,7 @@ final class BuiltInVersionsTest {
             versions.put("EXTENSION " + each.sqlName(), BuiltIn.EXTENSION.since(each.sqlName()));
         }
         try (Session session = open()) {
-            List<String> answer =
-                    SessionScriptTest.answer(session, "SELECT lower(name) FROM pg_settings");
+            List<String> answer = Statements.answer(session, "SELECT lower(name) FROM pg_settings");
             // The first line is the column's heading.
             for (String name : answer.subList(1, answer.size())) {
                 versions.put("SETTING " + name, BuiltIn.SETTING.since(name));

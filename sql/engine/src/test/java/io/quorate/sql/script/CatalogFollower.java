@@ -10,6 +10,7 @@ import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
@@ -17,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Knows the schema as another node does, which reads only what changed.
 public final class CatalogFollower {
-    private final MemoryStore transactions;
+    private final NodeTransactions transactions;
     private final CatalogStore store = new CatalogStore(new NoViews());
     private @Nullable Catalog known;
 
-    CatalogFollower(MemoryStore transactions) {
+    public CatalogFollower(NodeTransactions transactions) {
         this.transactions = transactions;
     }
 
@@ -31,25 +32,24 @@ public final class CatalogFollower {
         return read;
     }
 
+    /// Asserts that following the changes has given the catalog that reading all of it gives.
     public void expectAllOfIt() {
-        Catalog stored = read(store::load);
-        Catalog followed = follow();
+        List<Catalog> both =
+                read(transaction ->
+                        List.of(store.load(transaction), store.load(transaction, known)));
+        Catalog stored = both.getFirst();
+        Catalog followed = both.getLast();
         assertThat(followed.version()).isEqualTo(stored.version());
         assertThat(followed.databases()).containsExactlyElementsOf(stored.databases());
         assertThat(followed.schemas().stream().map(Schema::objects))
                 .containsExactlyElementsOf(stored.schemas().stream().map(Schema::objects).toList());
     }
 
-    private Catalog read(Function<InternalTransaction, Catalog> reading) {
+    private <T> T read(Function<InternalTransaction, T> reading) {
         InternalTransaction transaction =
-                InternalTransaction.of(
-                        transactions.begin(
-                                new TransactionOptions(
-                                        Isolation.READ_COMMITTED,
-                                        LockMode.PESSIMISTIC,
-                                        true,
-                                        false,
-                                        0)));
+                transactions.begin(
+                        new TransactionOptions(
+                                Isolation.REPEATABLE_READ, LockMode.PESSIMISTIC, true, false, 0));
         try {
             return reading.apply(transaction);
         } finally {

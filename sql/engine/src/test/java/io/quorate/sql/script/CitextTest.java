@@ -16,25 +16,23 @@ final class CitextTest {
         node.setClusterVersion(2);
         try (Session session =
                 node.engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
-            assertThat(SessionScriptTest.answer(session, "CREATE EXTENSION citext").getFirst())
+            assertThat(Statements.answer(session, "CREATE EXTENSION citext").getFirst())
                     .isEqualTo("ERROR 0A000: extension \"citext\" needs cluster version 3");
             node.setClusterVersion(3);
-            SessionScriptTest.answer(
+            Statements.answer(
                     session,
                     "CREATE EXTENSION citext; CREATE TABLE t (k citext PRIMARY KEY); INSERT INTO t VALUES ('ΟΔΟΣ'), ('İ'), ('𐐀')");
             assertThat(
-                            SessionScriptTest.answer(
+                            Statements.answer(
                                     session,
                                     "SELECT k FROM t WHERE k IN ('οδοσ', 'i', '𐐨') ORDER BY k"))
                     .containsExactly("k", "İ", "ΟΔΟΣ", "𐐀");
             assertThat(
-                            SessionScriptTest.answer(
+                            Statements.answer(
                                     session,
                                     "SELECT count(*) FROM t WHERE (k || '')::citext IN ('οδοσ', 'i', '𐐨')"))
                     .containsExactly("count", "3");
-            assertThat(
-                            SessionScriptTest.answer(session, "ALTER TYPE citext RENAME TO other")
-                                    .getFirst())
+            assertThat(Statements.answer(session, "ALTER TYPE citext RENAME TO other").getFirst())
                     .startsWith("ERROR 0A000");
         }
     }

@@ -129,7 +129,7 @@ class DeadStoragesTest {
         assertThat(look()).hasSize(1);
         try (Session restarted = node.engine().open(QuorateSql.SUPERUSER, "postgres", Map.of())) {
             assertThat(
-                            SessionScriptTest.answer(
+                            Statements.answer(
                                     restarted,
                                     "SELECT x, 'stays'::regrole, (SELECT count(*) FROM pg_database) FROM b"))
                     .endsWith("1|stays|3");

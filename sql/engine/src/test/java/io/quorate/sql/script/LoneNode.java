@@ -27,6 +27,7 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.internal.NodeTransactions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +93,7 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
     }
 
     public CatalogFollower follower() {
-        return new CatalogFollower(store);
+        return new CatalogFollower(new NodeTransactions(store));
     }
 
     /// Engines of one node share its data.

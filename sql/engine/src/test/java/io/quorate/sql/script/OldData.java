@@ -80,7 +80,7 @@ public final class OldData {
                         node.setClusterVersion(
                                 Integer.parseInt(statement.substring(VERSION.length())));
                     } else {
-                        SessionScriptTest.answer(session, statement);
+                        Statements.answer(session, statement);
                     }
                 }
             }

@@ -41,7 +41,7 @@ final class SearchConfigurationsTest {
         run("template1", "DROP TEXT SEARCH CONFIGURATION prose CASCADE");
         try (Session session = node.engine().open(QuorateSql.SUPERUSER, "copied", Map.of())) {
             assertThat(
-                            SessionScriptTest.answer(
+                            Statements.answer(
                                     session,
                                     """
                                     SELECT to_tsvector('prose', body), obj_description('prose'::regconfig, 'pg_ts_config'), pg_get_indexdef('doc_body'::regclass, 1, true)
@@ -92,7 +92,7 @@ final class SearchConfigurationsTest {
 
     private String run(String database, String sql) {
         try (Session session = engine.open(QuorateSql.SUPERUSER, database, Map.of())) {
-            return String.join("\n", SessionScriptTest.answer(session, sql));
+            return String.join("\n", Statements.answer(session, sql));
         }
     }
 }

@@ -27,16 +27,16 @@ final class SearchTypesTest {
         node.setClusterVersion(2);
         try (Session session =
                 node.engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
-            SessionScriptTest.answer(session, "CREATE TABLE t (k text)");
+            Statements.answer(session, "CREATE TABLE t (k text)");
             for (String sql : definitions) {
-                assertThat(SessionScriptTest.answer(session, sql).getFirst())
+                assertThat(Statements.answer(session, sql).getFirst())
                         .as(sql)
                         .matches("ERROR 0A000: type ts(vector|query) needs cluster version 3");
             }
             node.setClusterVersion(3);
             for (String sql : definitions.reversed()) {
                 if (!sql.contains("INDEX")) {
-                    assertThat(SessionScriptTest.answer(session, sql).getFirst())
+                    assertThat(Statements.answer(session, sql).getFirst())
                             .as(sql)
                             .doesNotStartWith("ERROR");
                 }

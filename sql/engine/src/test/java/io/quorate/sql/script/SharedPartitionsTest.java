@@ -44,12 +44,12 @@ final class SharedPartitionsTest {
         List<String> before;
         try (Session session = open()) {
             before = everything(session);
-            assertThat(SessionScriptTest.answer(session, "ADMIN UPGRADE PARTITIONS"))
+            assertThat(Statements.answer(session, "ADMIN UPGRADE PARTITIONS"))
                     .hasSizeGreaterThan(1)
                     .last()
                     .asString()
                     .startsWith("ADMIN");
-            assertThat(SessionScriptTest.answer(session, "ADMIN UPGRADE PARTITIONS"))
+            assertThat(Statements.answer(session, "ADMIN UPGRADE PARTITIONS"))
                     .containsExactly("ADMIN UPGRADE PARTITIONS");
         }
         try (Session session = open()) {
@@ -111,11 +111,11 @@ final class SharedPartitionsTest {
                                 .open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
             OldData.statements("tree").stream()
                     .skip(1)
-                    .forEach(each -> SessionScriptTest.answer(fresh, each));
-            List<String> answer = SessionScriptTest.answer(old, sql);
+                    .forEach(each -> Statements.answer(fresh, each));
+            List<String> answer = Statements.answer(old, sql);
             List<String> rest =
                     answer.stream().filter(line -> !line.contains("moving the rows")).toList();
-            assertThat(rest).isEqualTo(SessionScriptTest.answer(fresh, sql));
+            assertThat(rest).isEqualTo(Statements.answer(fresh, sql));
             for (String query :
                     List.of(
                             "RESET ROLE",
@@ -124,9 +124,9 @@ final class SharedPartitionsTest {
                             "SELECT pg_get_indexdef(indexrelid), indisvalid FROM pg_index ORDER BY 1",
                             "TABLE w",
                             "ADMIN CHECK TABLE t")) {
-                assertThat(SessionScriptTest.answer(old, query))
+                assertThat(Statements.answer(old, query))
                         .as(query)
-                        .isEqualTo(SessionScriptTest.answer(fresh, query));
+                        .isEqualTo(Statements.answer(fresh, query));
             }
             return answer.size() - rest.size();
         }
@@ -134,17 +134,14 @@ final class SharedPartitionsTest {
 
     private static List<String> everything(Session session) {
         List<String> lines = new ArrayList<>();
-        CATALOG.forEach(query -> lines.addAll(SessionScriptTest.answer(session, query)));
-        for (String table : SessionScriptTest.answer(session, TABLES).stream().skip(1).toList()) {
+        CATALOG.forEach(query -> lines.addAll(Statements.answer(session, query)));
+        for (String table : Statements.answer(session, TABLES).stream().skip(1).toList()) {
             lines.addAll(
-                    SessionScriptTest.answer(
-                            session, "SELECT t::text FROM " + table + " t ORDER BY 1"));
+                    Statements.answer(session, "SELECT t::text FROM " + table + " t ORDER BY 1"));
         }
         for (String table :
-                SessionScriptTest.answer(session, TABLES.replace(", 'v'", "")).stream()
-                        .skip(1)
-                        .toList()) {
-            lines.addAll(SessionScriptTest.answer(session, "ADMIN CHECK TABLE " + table));
+                Statements.answer(session, TABLES.replace(", 'v'", "")).stream().skip(1).toList()) {
+            lines.addAll(Statements.answer(session, "ADMIN CHECK TABLE " + table));
         }
         assertThat(lines).noneMatch(line -> line.startsWith("ERROR"));
         return lines;
@@ -154,19 +151,19 @@ final class SharedPartitionsTest {
     void anUpgradeThatIsRolledBackLeavesTheTable() {
         load("tree");
         try (Session session = open()) {
-            assertThat(SessionScriptTest.answer(session, "ALTER TABLE t1 ADD CHECK (v > 1)"))
+            assertThat(Statements.answer(session, "ALTER TABLE t1 ADD CHECK (v > 1)"))
                     .hasSize(2)
                     .last()
                     .asString()
                     .startsWith("ERROR 23514");
-            SessionScriptTest.answer(session, "UPDATE t SET v = 2");
-            assertThat(SessionScriptTest.answer(session, "ALTER TABLE t1 ADD CHECK (v > 1)"))
+            Statements.answer(session, "UPDATE t SET v = 2");
+            assertThat(Statements.answer(session, "ALTER TABLE t1 ADD CHECK (v > 1)"))
                     .hasSize(2)
                     .last()
                     .isEqualTo("ALTER TABLE");
-            assertThat(SessionScriptTest.answer(session, "SELECT * FROM t WHERE k = 1"))
+            assertThat(Statements.answer(session, "SELECT * FROM t WHERE k = 1"))
                     .containsExactly("k|v", "1|2");
-            assertThat(SessionScriptTest.answer(session, "INSERT INTO t VALUES (1, 0)").getFirst())
+            assertThat(Statements.answer(session, "INSERT INTO t VALUES (1, 0)").getFirst())
                     .startsWith("ERROR 23514");
         }
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 
 /// The sisters of a statement differ from it in their literals only.
-final class Sisters {
+public final class Sisters {
     private static final Set<TokenKind> NUMBERS = EnumSet.of(TokenKind.INTEGER, TokenKind.DECIMAL);
     private static final Set<TokenKind> STRINGS = EnumSet.of(TokenKind.STRING);
     private static final Set<String> PLANNED =
@@ -19,7 +19,7 @@ final class Sisters {
     private Sisters() {}
 
     /// Plans sisters often enough for a plan to be kept, without running any.
-    static void plan(Session session, String sql) {
+    public static void plan(Session session, String sql) {
         if (!isPlanned(sql)) {
             return;
         }
@@ -37,7 +37,8 @@ final class Sisters {
         session.takeNotices();
     }
 
-    static boolean isPlanned(String sql) {
+    /// Returns whether the text begins with a query or a change of rows.
+    public static boolean isPlanned(String sql) {
         try {
             return PLANNED.contains(new Lexer(sql).next().text());
         } catch (QuorateException refused) {

@@ -22,16 +22,16 @@ final class StoredDefaultsTest {
         node.setClusterVersion(2);
         try (Session session =
                 node.engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
-            SessionScriptTest.answer(session, "CREATE ROLE app");
-            assertThat(SessionScriptTest.answer(session, "ALTER ROLE app SET work_mem = '1MB'"))
+            Statements.answer(session, "CREATE ROLE app");
+            assertThat(Statements.answer(session, "ALTER ROLE app SET work_mem = '1MB'"))
                     .containsExactly("ALTER ROLE");
             for (String sql : changes) {
-                assertThat(SessionScriptTest.answer(session, sql).getFirst())
+                assertThat(Statements.answer(session, sql).getFirst())
                         .matches("ERROR 0A000: a default for .* needs cluster version 3");
             }
             node.setClusterVersion(3);
             for (String sql : changes) {
-                assertThat(SessionScriptTest.answer(session, sql).getFirst()).startsWith("ALTER");
+                assertThat(Statements.answer(session, sql).getFirst()).startsWith("ALTER");
             }
         }
     }

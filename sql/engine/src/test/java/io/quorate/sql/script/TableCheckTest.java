@@ -276,6 +276,6 @@ final class TableCheckTest {
     }
 
     private String answer(String sql) {
-        return String.join("\n", SessionScriptTest.answer(session, sql));
+        return String.join("\n", Statements.answer(session, sql));
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.sql.script;
 
-import static io.quorate.sql.script.SessionScriptTest.answer;
+import static io.quorate.sql.script.Statements.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sql.QuorateSql;

@@ -13,8 +13,6 @@ import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
 import io.quorate.testing.Tier;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -45,33 +43,33 @@ final class VariedLiteralsTest {
 
     @TestFactory
     Stream<DynamicTest> cachedShapesBehaveAsFreshPlans() throws IOException {
-        return SessionScriptTest.scripts()
+        return SessionScript.chosen().stream()
                 .filter(script ->
-                        System.getProperty("quorate.scripts") != null
-                                || script.endsWith("dead-branches.txt")
+                        SessionScript.areNamed()
+                                || script.name().equals("dead-branches")
                                 || randomOf(script).nextInt(ONE_SCRIPT_IN) == 0)
-                .map(script ->
-                        DynamicTest.dynamicTest(
-                                script.getFileName().toString(), () -> run(script)));
+                .map(script -> DynamicTest.dynamicTest(script.name(), () -> run(script)));
     }
 
-    private static SplittableRandom randomOf(Path script) {
-        return new SplittableRandom(31 * seed() + script.getFileName().toString().hashCode());
+    private static SplittableRandom randomOf(SessionScript script) {
+        return new SplittableRandom(31 * seed() + (script.name() + ".txt").hashCode());
     }
 
-    private static void run(Path script) throws IOException {
+    private static void run(SessionScript script) {
         SplittableRandom random = randomOf(script);
         QuorateSql engine = new LoneNode().engine();
-        SessionScriptTest.createDatabase(engine, script);
+        if (!script.databaseOptions().isEmpty()) {
+            try (Session session = engine.open(QuorateSql.SUPERUSER, "postgres", Map.of())) {
+                Statements.run(session, "DROP DATABASE " + QuorateSql.DATABASE);
+                Statements.run(session, script.createDatabase());
+            }
+        }
         List<String> differences = new ArrayList<>();
         try (Session session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
                 Session observer =
                         engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
-            for (String block : Files.readString(script).strip().split("\n\n+")) {
-                if (block.startsWith("#")) {
-                    continue;
-                }
-                String sql = block.split("\n----", 2)[0];
+            for (SessionScript.Step step : script.steps()) {
+                String sql = step.sql();
                 List<Token> literals = literalsOf(sql);
                 if (!literals.isEmpty()
                         && session.transactionStatus() == Session.TransactionStatus.IDLE) {

@@ -17,7 +17,6 @@ import io.quorate.tools.slt.SltReport;
 import io.quorate.tools.slt.SltRunner;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -25,97 +24,18 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Answers do not depend on regions, leaders, page sizes or the gateway, whatever the session's settings.
 ///
-/// The corpus brings its answers. Scripts and generated queries print dates, so their reference is the
+/// The corpus brings its answers. Generated queries print dates, so their reference is the
 /// in-memory engine with the same settings, which the tests of the SQL module compare with PostgreSQL.
 @Scaled
 final class RestlessClusterTest {
     private static final int QUERIES = Integer.getInteger("quorate.queries", Tier.size(100, 3_000));
 
-    /// A regular expression for the names of the scripts to run.
-    private static final String SCRIPTS =
-            System.getProperty(
-                    "quorate.scripts",
-                    Tier.isLong()
-                            ? ".*"
-                            : "implied-writes|expression-indexes|merge|inheritors-from-triggers|ddl-inside-writes");
-
-    /// Statements that report on the execution itself, or on regions, which the reference lacks.
-    private static final Pattern ABOUT_EXECUTION =
-            Pattern.compile("(?i)\\bexplain\\b|quorate_internal|pg_relation_size");
-
     @TempDir private Path data = Path.of("");
-
-    @TestFactory
-    Stream<DynamicTest> scriptsAnswerTheSame() throws IOException {
-        try (Stream<Path> files =
-                Files.list(Path.of("../../sql/engine/src/test/resources/sessions"))) {
-            List<Path> chosen =
-                    files.filter(file ->
-                                    file.getFileName()
-                                            .toString()
-                                            .matches("(" + SCRIPTS + ")\\.txt"))
-                            .sorted()
-                            .toList();
-            assertThat(chosen).isNotEmpty();
-            return chosen.stream()
-                    .map(file ->
-                            DynamicTest.dynamicTest(
-                                    file.getFileName().toString(), () -> runScript(file)));
-        }
-    }
-
-    private void runScript(Path file) throws IOException {
-        long seed = seed() + file.getFileName().toString().hashCode();
-        List<String> differences = new ArrayList<>();
-        try (Database cluster = new RestlessCluster(data.resolve(file.getFileName()), seed);
-                Database memory = new MemoryDatabase()) {
-            try (PostgresConnection actual = connect(cluster, seed);
-                    PostgresConnection expected = connect(memory, seed)) {
-                for (String block : Files.readString(file).strip().split("\n\n+")) {
-                    if (block.startsWith("#")) {
-                        continue;
-                    }
-                    String sql = block.split("\n----", 2)[0];
-                    List<String> right = comparable(sql, expected.transcribe(sql));
-                    List<String> given = comparable(sql, actual.transcribe(sql));
-                    if (given.toString().contains("ERROR 40001")
-                            && sql.toLowerCase(Locale.ROOT).startsWith("alter table")
-                            && expected.transcribe("SHOW transaction_isolation")
-                                    .contains("repeatable read")) {
-                        // Documented: on a cluster such DDL must come first in its transaction.
-                        // The reference has no snapshots, so its transaction is failed by hand.
-                        expected.transcribe("SELECT 1 / 0");
-                        continue;
-                    }
-                    if (!given.equals(right)) {
-                        differences.add(
-                                sql + "\nin memory: " + right + "\ncluster:   " + given + "\n");
-                    }
-                }
-            }
-            differences.addAll(cluster.inconsistencies());
-        }
-        assertThat(differences).as("-Dquorate.seed=%d", seed()).isEmpty();
-    }
-
-    private static List<String> comparable(String sql, List<String> lines) {
-        if (ABOUT_EXECUTION.matcher(sql).find()) {
-            return lines.stream().filter(line -> line.startsWith("ERROR")).toList();
-        }
-        return sql.toUpperCase(Locale.ROOT).contains("ORDER BY")
-                ? lines
-                : lines.stream().sorted().toList();
-    }
 
     @Test
     void generatedQueriesAnswerTheSame() throws IOException {

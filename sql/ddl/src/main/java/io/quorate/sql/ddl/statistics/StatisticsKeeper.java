@@ -56,6 +56,7 @@ public final class StatisticsKeeper implements JobSource {
 
     private final BooleanSupplier isLockHost;
     private final ClusterUsage usage;
+    private volatile Runnable unschedule = () -> {};
 
     /// @param isLockHost true on the one node that sums the changes of all
     public StatisticsKeeper(
@@ -75,7 +76,12 @@ public final class StatisticsKeeper implements JobSource {
     }
 
     public void start() {
-        jobs.schedule(this);
+        unschedule = jobs.schedule(this);
+    }
+
+    /// Ends the scheduled job. ANALYZE still works.
+    public void stop() {
+        unschedule.run();
     }
 
     /// A schema change has moved so many rows into a table. They count toward its next ANALYZE.

@@ -31,7 +31,7 @@ public final class NodeMemory {
 
     public static NodeMemory ofHeap(int nodes, HeapBudget heap) {
         long quarter = Runtime.getRuntime().maxMemory() / 4 / nodes;
-        return new NodeMemory(quarter, quarter, heap);
+        return new NodeMemory(Math.min(quarter, heap.spillableBytesMax()), quarter, heap);
     }
 
     /// The budget in whose total this counts.

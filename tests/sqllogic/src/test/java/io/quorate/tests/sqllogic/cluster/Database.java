@@ -13,9 +13,12 @@ public interface Database extends AutoCloseable {
     int port();
 
     default PostgresConnection connect() throws IOException {
+        return connect(QuorateSql.DATABASE);
+    }
+
+    default PostgresConnection connect(String database) throws IOException {
         return new PostgresConnection(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), port()),
-                QuorateSql.DATABASE);
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port()), database);
     }
 
     /// Runs ADMIN CHECK TABLE on every table, in a new session with default settings; returns the errors.

@@ -13,7 +13,8 @@ import java.util.Set;
 /// Shrinks the pages that a node asks regions for, and shows the keys of its requests to a [Reshaper].
 ///
 /// @param served collects the names of services for an [OutsiderNetwork]
-record DisturbingNetwork(Network network, Reshaper reshaper, Set<String> served)
+/// @param isDirect turns forwarding off
+record DisturbingNetwork(Network network, Reshaper reshaper, Set<String> served, boolean isDirect)
         implements Network {
     @Override
     @SuppressWarnings("unchecked")

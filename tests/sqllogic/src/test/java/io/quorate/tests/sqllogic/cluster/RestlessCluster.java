@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Turns;
+import io.quorate.common.metrics.Metrics;
 import io.quorate.region.RegionRouter;
 import io.quorate.server.net.LocalHub;
 import io.quorate.server.node.NodeFaults;
@@ -16,7 +17,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,18 +27,29 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 /// Four real nodes in this process, whose regions split and change leaders all the time and answer in tiny
-/// pages. Clients connect to the node that has no replica, so every request crosses a [DisturbingNetwork].
-public final class RestlessCluster implements Database {
+/// pages. Clients connect to the node that has no replica, so its requests cross a [DisturbingNetwork].
+/// Those of a statement that it forwards to their leader do not.
+public final class RestlessCluster implements InProcessCluster {
     private static final List<NodeId> NODES =
             IntStream.rangeClosed(1, 4).mapToObj(NodeId::new).toList();
 
     private final LocalHub hub = new LocalHub();
     private final List<String> halts = new CopyOnWriteArrayList<>();
+    private final Map<NodeId, Metrics> metrics = new HashMap<>();
     private final Reshaper reshaper;
     private final List<QuorateNode> nodes;
     private final QuorateNode gateway;
 
     public RestlessCluster(Path directory, long seed) {
+        this(directory, seed, true);
+    }
+
+    /// Starts a cluster that forwards no statement, so that those on small tables are disturbed too.
+    public static RestlessCluster withoutForwarding(Path directory, long seed) {
+        return new RestlessCluster(directory, seed, false);
+    }
+
+    private RestlessCluster(Path directory, long seed, boolean forwards) {
         MachineEnv.Halt halt =
                 (node, reason, cause) -> {
                     halts.add(node + ": " + reason + ": " + cause);
@@ -61,9 +75,10 @@ public final class RestlessCluster implements Database {
                     MachineEnv.of(
                             id,
                             directory.resolve(id.toString()),
-                            new DisturbingNetwork(hub.join(id), reshaper, served),
+                            new DisturbingNetwork(hub.join(id), reshaper, served, !forwards),
                             turns,
                             halt);
+            metrics.put(id, env.metrics());
             opening.add(
                     CompletableFuture.supplyAsync(
                             () ->
@@ -86,8 +101,18 @@ public final class RestlessCluster implements Database {
     }
 
     @Override
-    public int port() {
-        return gateway.port();
+    public QuorateNode gateway() {
+        return gateway;
+    }
+
+    @Override
+    public List<QuorateNode> nodes() {
+        return nodes;
+    }
+
+    @Override
+    public Map<NodeId, Metrics> metrics() {
+        return metrics;
     }
 
     /// Fails if the run met no split or no leader transfer, and so proved nothing.
