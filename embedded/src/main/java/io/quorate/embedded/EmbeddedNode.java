@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.MachineTasks;
+import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Turns;
 import io.quorate.pgwire.CommitFaults;
@@ -43,6 +44,7 @@ final class EmbeddedNode {
     record Shared(
             List<NodeId> ids,
             FaultyNetwork network,
+            Transport transport,
             FaultInjector injector,
             Turns turns,
             SharedHeap heap,
@@ -50,6 +52,11 @@ final class EmbeddedNode {
             CommitFaults commits,
             MachineEnv.Halt halts,
             Runnable onStall) {}
+
+    /// Puts a layer between a node and the cluster's network.
+    interface Transport {
+        Network wrap(NodeId node, Network network);
+    }
 
     private record Run(NodeThreads threads, FaultyNetwork.Port network, QuorateNode node) {}
 
@@ -98,7 +105,7 @@ final class EmbeddedNode {
                         plain.clock(),
                         plain.random(),
                         plain.disk(),
-                        network,
+                        shared.transport().wrap(id, network),
                         threads,
                         plain.metrics(),
                         this::halt);

@@ -85,7 +85,12 @@ public final class QuorateCluster implements AutoCloseable {
     }
 
     public static QuorateCluster start(Options options) {
-        QuorateCluster cluster = new QuorateCluster(options);
+        return start(options, (_, network) -> network);
+    }
+
+    /// @param transport wraps the network of each node
+    static QuorateCluster start(Options options, EmbeddedNode.Transport transport) {
+        QuorateCluster cluster = new QuorateCluster(options, transport);
         try {
             cluster.recover();
         } catch (RuntimeException | Error failure) {
@@ -95,7 +100,7 @@ public final class QuorateCluster implements AutoCloseable {
         return cluster;
     }
 
-    private QuorateCluster(Options options) {
+    private QuorateCluster(Options options, EmbeddedNode.Transport transport) {
         Path kept = options.directory();
         SplitConfig split =
                 new SplitConfig(options.regionBytes(), 0, SPLIT_ROUND_NANOS, MERGE_IDLE_NANOS);
@@ -106,6 +111,7 @@ public final class QuorateCluster implements AutoCloseable {
                 new EmbeddedNode.Shared(
                         ids,
                         network,
+                        transport,
                         injector,
                         Turns.ofThisProcess(),
                         SharedHeap.of(NODES),

@@ -1,5 +1,6 @@
 package io.quorate.tests.clients;
 
+import io.quorate.embedded.ForwardingClusters;
 import io.quorate.embedded.QuorateCluster;
 import java.io.IOException;
 import java.sql.Connection;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
 
-/// Three nodes and the ways to reach them.
+/// Three nodes and the ways to reach them. The first [forwards][ForwardingClusters] its statements.
 public final class TestCluster implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
 
@@ -23,7 +24,9 @@ public final class TestCluster implements AutoCloseable {
     }
 
     TestCluster(long regionBytes) throws IOException {
-        cluster = QuorateCluster.start(QuorateCluster.Options.DEFAULT.withRegionBytes(regionBytes));
+        cluster =
+                ForwardingClusters.start(
+                        QuorateCluster.Options.DEFAULT.withRegionBytes(regionBytes));
         ports = List.of(cluster.port(1), cluster.port(2), cluster.port(3));
     }
 

@@ -3,6 +3,7 @@ package io.quorate.tests.clients.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.embedded.ForwardingClusters;
 import io.quorate.embedded.QuorateCluster;
 import io.quorate.testing.LongTier;
 import io.quorate.tests.clients.Rows;
@@ -31,7 +32,7 @@ class UserTypesTest {
 
     @BeforeAll
     void start() throws SQLException {
-        cluster = QuorateCluster.start();
+        cluster = ForwardingClusters.start(QuorateCluster.Options.DEFAULT);
         one = connect(1, QuorateCluster.DATABASE);
         other = connect(2, QuorateCluster.DATABASE);
     }
