@@ -467,11 +467,14 @@ public final class TcpNetwork implements Network, AutoCloseable {
                         channel,
                         "%s expects n%d here, but this is %s; check --peers"
                                 .formatted(sender(hello), hello.target(), node));
-            } else if (host.examine(hello) instanceof String reason) {
-                Outbox.of(channel).send(host.hello(new NodeId(hello.node()), Priority.SYSTEM));
-                refuse(channel, reason);
             } else {
-                admit(channel, hello);
+                String reason = host.examine(hello);
+                if (reason == null) {
+                    admit(channel, hello);
+                } else {
+                    Outbox.of(channel).send(host.hello(new NodeId(hello.node()), Priority.SYSTEM));
+                    refuse(channel, reason);
+                }
             }
         }
 

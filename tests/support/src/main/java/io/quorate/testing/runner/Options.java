@@ -23,7 +23,7 @@ record Options(
 
               tests/run                     the default tier, which must pass before a change lands
               tests/run all --shard 2/4     the second quarter of the whole default tier
-              tests/run quick sql/engine    unit tests and recorded scripts, of all modules or some
+              tests/run quick sql/engine    unit tests, of all modules or some
               tests/run long 60             slow suites and new seeds; resumes where it stopped
               tests/run long 0              lists what the long tier has not run since which commit
               tests/run BankSimTest -Dquorate.seed=7

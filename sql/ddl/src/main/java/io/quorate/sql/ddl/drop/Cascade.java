@@ -160,13 +160,15 @@ public final class Cascade {
 
     private List<Dependency> dependentsOf(CommentTarget address) {
         List<Dependency> edges = new ArrayList<>(graph.to(address));
-        if (graph.holderOf(address) instanceof TableDescriptor table
-                && table.primaryKey() instanceof IndexDescriptor key
-                && key.oid() == address.objectOid()
-                && (named.contains(address) || losesIncludedColumn(table, key))) {
-            edges.addAll(
-                    graph.toPrimaryKey(
-                            table, query -> session.definitions().reliesOnKey(query, table)));
+        if (graph.holderOf(address) instanceof TableDescriptor table) {
+            IndexDescriptor key = table.primaryKey();
+            if (key != null
+                    && key.oid() == address.objectOid()
+                    && (named.contains(address) || losesIncludedColumn(table, key))) {
+                edges.addAll(
+                        graph.toPrimaryKey(
+                                table, query -> session.definitions().reliesOnKey(query, table)));
+            }
         }
         edges.sort(NEWEST_FIRST);
         return edges;

@@ -86,10 +86,9 @@ public final class TreeAlterations {
         }
         // ONLY and USING INDEX can validate a constraint without reaching the children.
         for (NotNullDescriptor old : table.notNulls()) {
-            if (!old.validated()
-                    && current(table).notNullNamed(old.name()) instanceof NotNullDescriptor now
-                    && now.validated()
-                    && !now.noInherit()) {
+            NotNullDescriptor now =
+                    old.validated() ? null : current(table).notNullNamed(old.name());
+            if (now != null && now.validated() && !now.noInherit()) {
                 NotNullNames.requireInChildren(table.columnOf(old).name(), table, changes.known());
             }
         }

@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
-import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
@@ -36,7 +35,6 @@ final class IntegrityStatements {
     private final StatementRunner runner;
     private final Binder binder;
     private final Planner planner;
-    private final DdlExecutor ddl;
     private final SchemaChange change;
 
     IntegrityStatements(
@@ -44,13 +42,11 @@ final class IntegrityStatements {
             StatementRunner runner,
             Binder binder,
             Planner planner,
-            DdlExecutor ddl,
             SchemaChange change) {
         this.session = session;
         this.runner = runner;
         this.binder = binder;
         this.planner = planner;
-        this.ddl = ddl;
         this.change = change;
     }
 

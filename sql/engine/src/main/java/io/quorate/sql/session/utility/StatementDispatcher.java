@@ -446,8 +446,7 @@ public final class StatementDispatcher implements ClientStatements {
     }
 
     private IntegrityStatements integrity(SchemaChange ddl) {
-        return new IntegrityStatements(
-                session, runner, services.binder(), services.planner(), services.ddl(), ddl);
+        return new IntegrityStatements(session, runner, services.binder(), services.planner(), ddl);
     }
 
     private ConcurrentStatements concurrent(SchemaChange ddl) {

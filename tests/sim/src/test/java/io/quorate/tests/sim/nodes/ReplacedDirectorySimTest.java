@@ -19,7 +19,7 @@ class ReplacedDirectorySimTest {
     private static final NodeId SECOND = new NodeId(2);
     private static final NodeId THIRD = new NodeId(3);
 
-    private abstract static class Scenario extends SqlOnNodes {
+    abstract static class Scenario extends SqlOnNodes {
         final List<String> refusals = new ArrayList<>();
 
         Scenario() {
