@@ -11,7 +11,11 @@
   <artifactId>quorate-tests-clients</artifactId>
   <description>Real clients against a running server.</description>
 
-  <properties><test.forks>2</test.forks></properties>
+  <properties>
+    <test.forks>2</test.forks>
+    <!-- Registers ForwardingExtension. -->
+    <test.options>-Djunit.jupiter.extensions.autodetection.enabled=true</test.options>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><scope>test</scope></dependency>
