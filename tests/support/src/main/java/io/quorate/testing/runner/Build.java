@@ -43,7 +43,7 @@ final class Build {
         if (options.runsLongForms()) {
             command.add("-Pfull");
         }
-        if (!options.isWholeDefaultTier()) {
+        if (!options.coversTheCheckout()) {
             command.addAll(List.of("-am", "-pl", String.join(",", modules)));
         }
         if (!modules.contains("tests/cluster")) {

@@ -3,6 +3,9 @@ package io.quorate.testing.runner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The command line of `tests/run`.
 ///
@@ -19,10 +22,13 @@ record Options(
         List<String> properties) {
     static final String USAGE =
             """
-            Usage: tests/run [quick | all | long MINUTES] [--shard K/N] [MODULE]... [CLASS[#METHOD]]... [-DNAME=VALUE]...
+            Usage: tests/run [quick | core | rest | all | long MINUTES] [--shard K/N] [MODULE]... [CLASS[#METHOD]]... [-DNAME=VALUE]...
 
-              tests/run                     the default tier, which must pass before a change lands
-              tests/run all --shard 2/4     the second quarter of the whole default tier
+              tests/run                     the core of the default tier
+              tests/run all                 the whole default tier, which must pass before a change lands
+              tests/run rest                what the core leaves out of that tier
+              tests/run all --shard 2/4     the second quarter of that tier
+              tests/run txn region          that tier in some modules; with `core`, only their core
               tests/run quick sql/engine    unit tests, of all modules or some
               tests/run long 60             slow suites and new seeds; resumes where it stopped
               tests/run long 0              lists what the long tier has not run since which commit
@@ -36,22 +42,25 @@ record Options(
 
     enum Tier {
         QUICK,
-        DEFAULT,
+        /// The part of the default tier that [Core] selects.
+        CORE,
+        /// The other part of the default tier.
+        REST,
+        /// The whole default tier.
+        ALL,
         LONG
     }
 
     static Options parse(List<String> arguments, List<String> knownModules) {
         List<String> words = new ArrayList<>(arguments);
-        Tier tier = Tier.DEFAULT;
+        Optional<Tier> namedTier =
+                Stream.of(Tier.values())
+                        .filter(each -> words.indexOf(each.name().toLowerCase(Locale.ROOT)) == 0)
+                        .findFirst();
+        namedTier.ifPresent(_ -> words.removeFirst());
+        Tier tier = namedTier.orElse(Tier.ALL);
         Duration time = Duration.ZERO;
-        if (words.indexOf("quick") == 0) {
-            tier = Tier.QUICK;
-            words.removeFirst();
-        } else if (words.indexOf("all") == 0) {
-            words.removeFirst();
-        } else if (words.indexOf("long") == 0) {
-            tier = Tier.LONG;
-            words.removeFirst();
+        if (tier == Tier.LONG) {
             if (words.isEmpty() || !words.getFirst().matches("\\d{1,6}")) {
                 throw new IllegalArgumentException("long needs a number of minutes\n" + USAGE);
             }
@@ -66,6 +75,9 @@ record Options(
             }
             words.remove(flag);
             shard = Shard.parse(flag < words.size() ? words.remove(flag) : "");
+        }
+        if (namedTier.isEmpty() && words.isEmpty()) {
+            tier = Tier.CORE;
         }
         List<String> modules = new ArrayList<>();
         List<String> tests = new ArrayList<>();
@@ -85,11 +97,21 @@ record Options(
                         word + " is neither a module with tests nor a test class\n" + USAGE);
             }
         }
+        if ((tier == Tier.CORE || tier == Tier.REST)
+                && !(tests.isEmpty() && properties.isEmpty())) {
+            throw new IllegalArgumentException(
+                    "core and rest are fixed, so they take modules but no classes or properties");
+        }
         return new Options(tier, time, shard, modules, tests, properties);
     }
 
-    boolean isWholeDefaultTier() {
-        return tier == Tier.DEFAULT && modules.isEmpty() && tests.isEmpty();
+    /// Whether the run takes the default tier, or one of its parts, from every module.
+    boolean coversTheCheckout() {
+        return tier != Tier.QUICK && tier != Tier.LONG && modules.isEmpty() && tests.isEmpty();
+    }
+
+    boolean repeatsFailedSeeds() {
+        return coversTheCheckout() && tier != Tier.CORE;
     }
 
     boolean runsLongForms() {
@@ -100,7 +122,7 @@ record Options(
     String tags() {
         return switch (tier) {
             case QUICK -> "!long & !default";
-            case DEFAULT -> runsLongForms() ? ALL_TAGS : "!long";
+            case CORE, REST, ALL -> runsLongForms() ? ALL_TAGS : "!long";
             case LONG -> "long | scaled";
         };
     }

@@ -16,18 +16,24 @@ import java.util.stream.Stream;
 
 /// Prints a line for each suite as it ends, and the summary of a run. Also writes the results as JUnit XML, and their times as a table.
 final class Report {
+    /// The name under which the build stands among the modules.
+    static final String BUILD = "build";
+
     private static final int SLOWEST = 10;
 
     private final PrintStream out;
     private final Path timesFile;
     private final Path xmlFolder;
+    private final Map<String, Duration> budgets;
     private final long startNanos = System.nanoTime();
     private final List<Result> results = new ArrayList<>();
     private final StringBuilder times =
             new StringBuilder("module\tclass\tproperties\tstatus\twall_seconds\tcpu_seconds\n");
     private final Map<String, Duration> cpuTimeByModule = new TreeMap<>();
 
-    Report(PrintStream out, Path timesFile, Path xmlFolder) {
+    /// @param budgets the CPU budgets by module, or none if the run has none
+    Report(PrintStream out, Path timesFile, Path xmlFolder, Map<String, Duration> budgets) {
+        this.budgets = budgets;
         this.out = out;
         this.timesFile = timesFile;
         this.xmlFolder = xmlFolder;
@@ -40,7 +46,7 @@ final class Report {
 
     /// Records all that came before the first test as the module `build`.
     synchronized void addBuild(Duration cpuTime) throws IOException {
-        addTimes("build", List.of("", "", "passed"), elapsed(), cpuTime);
+        addTimes(BUILD, List.of("", "", "passed"), elapsed(), cpuTime);
     }
 
     synchronized void add(Result result) throws IOException {
@@ -111,7 +117,21 @@ final class Report {
                         cpuTimeByModule.entrySet().stream()
                                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder())),
                         Stream.of(Map.entry("total", total)))
-                .map(row -> "%7.1f s  %s".formatted(seconds(row.getValue()), row.getKey()));
+                .map(row -> cpuTimeLine(row.getKey(), row.getValue()));
+    }
+
+    /// An exceeded budget fails nothing, because CPU time depends on the machine and its load.
+    private String cpuTimeLine(String module, Duration time) {
+        String line = "%7.1f s  %s".formatted(seconds(time), module);
+        Duration budget = budgets.get(module);
+        if (budget == null) {
+            return line;
+        }
+        return "%-28s %s %d s"
+                .formatted(
+                        line,
+                        time.compareTo(budget) > 0 ? "OVER its budget of" : "budget",
+                        budget.toSeconds());
     }
 
     private static double seconds(Duration time) {

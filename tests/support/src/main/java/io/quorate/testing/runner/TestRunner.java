@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
@@ -26,11 +27,20 @@ public final class TestRunner {
             new FailedSeeds(checkout.resolve("tests/failed-seeds.txt"));
     private final int processors = Runtime.getRuntime().availableProcessors();
     private final PrintStream out = System.out;
-    private final Report report = new Report(out, logs.resolve("times.tsv"), xmlReports);
     private final Options options;
+    private final Core core;
+    private final Report report;
 
     private TestRunner(List<String> arguments) throws IOException {
-        options = Options.parse(arguments, Build.modulesWithTests(checkout));
+        List<String> modules = Build.modulesWithTests(checkout);
+        options = Options.parse(arguments, modules);
+        core = Core.read(checkout, modules);
+        report =
+                new Report(
+                        out,
+                        logs.resolve("times.tsv"),
+                        xmlReports,
+                        options.tier() == Options.Tier.CORE ? core.budgets() : Map.of());
     }
 
     /// Exits with 1 after a failure, and with 2 after wrong arguments.
@@ -69,7 +79,7 @@ public final class TestRunner {
         List<TestModule> modules = build.modules();
         List<Suite> selected =
                 Suites.select(
-                        Suites.discover(modules, options.tags()),
+                        inTier(Suites.discover(modules, options.tags())),
                         options.tests(),
                         options.properties());
         List<Suite> suites =
@@ -89,6 +99,14 @@ public final class TestRunner {
 
         report.progress("done");
         return !report.hasFailures();
+    }
+
+    private List<Suite> inTier(List<Suite> classes) {
+        return switch (options.tier()) {
+            case CORE -> core.select(classes);
+            case REST -> core.selectRest(classes);
+            case QUICK, ALL, LONG -> classes;
+        };
     }
 
     private static void createEmpty(Path folder) throws IOException {
@@ -133,7 +151,7 @@ public final class TestRunner {
 
     private List<Suite> repeatedSeeds(List<TestModule> modules)
             throws IOException, InterruptedException {
-        List<List<String>> lines = options.isWholeDefaultTier() ? failedSeeds.read() : List.of();
+        List<List<String>> lines = options.repeatsFailedSeeds() ? failedSeeds.read() : List.of();
         List<Suite> all = lines.isEmpty() ? List.of() : Suites.discover(modules, Options.ALL_TAGS);
         return lines.stream()
                 .flatMap(words ->

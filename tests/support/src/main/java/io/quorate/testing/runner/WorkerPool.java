@@ -76,8 +76,7 @@ final class WorkerPool {
 
     /// A failed seed runs in the default tier whatever its test's tags are.
     private String tagsOf(Suite suite) {
-        return options.tier() == Options.Tier.DEFAULT
-                        && suite.properties().contains(Suite.LONG_FORM)
+        return options.repeatsFailedSeeds() && suite.properties().contains(Suite.LONG_FORM)
                 ? Options.ALL_TAGS
                 : options.tags();
     }

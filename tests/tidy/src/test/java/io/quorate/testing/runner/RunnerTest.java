@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -52,7 +53,7 @@ class RunnerTest {
 
     RunnerTest(@TempDir Path directory) {
         this.directory = directory;
-        report = new Report(out, directory.resolve("times.tsv"), directory);
+        report = new Report(out, directory.resolve("times.tsv"), directory, Map.of());
     }
 
     @EnabledIfSystemProperty(named = "samples", matches = "on")
@@ -168,7 +169,7 @@ class RunnerTest {
             for (int number = 1; number <= count; number++) {
                 Options options =
                         Options.parse(List.of("all", "--shard", number + "/" + count), List.of());
-                assertThat(options.isWholeDefaultTier()).as("runs the failed seeds").isTrue();
+                assertThat(options.repeatsFailedSeeds()).as("runs the failed seeds").isTrue();
                 List<Suite> shard = options.shard().select(suites);
                 assertThat(shard).hasSizeBetween(10 / count, Math.ceilDiv(10, count));
                 dealt.addAll(shard);
@@ -270,6 +271,8 @@ class RunnerTest {
                         "--shard 1/2 --shard 2/2",
                         "long 5 --shard 1/2",
                         "quick all",
+                        "core BankSimTest",
+                        "rest -Dquorate.seed=1",
                         "A*")) {
             assertThatIllegalArgumentException()
                     .as(line)
