@@ -34,7 +34,9 @@ record Core(Map<String, Duration> budgets, List<Rule> rules) {
     }
 
     static Core read(Path checkout, List<String> modules) throws IOException {
-        return parse(Files.readAllLines(checkout.resolve(FILE)), modules);
+        return parse(
+                Files.readAllLines(checkout.resolve(FILE)),
+                modules.stream().filter(each -> !each.equals(Options.LONG_TIER_MODULE)).toList());
     }
 
     /// @param modules those that have tests. Each needs a budget, and so does the build.

@@ -38,6 +38,9 @@ record Options(
             See docs/internals/running-tests.md.\
             """;
 
+    /// The one module that has no tests in the default tier, because its build is slow.
+    static final String LONG_TIER_MODULE = "tests/shaded";
+
     static final String ALL_TAGS = "any() | none()";
 
     enum Tier {
@@ -131,6 +134,6 @@ record Options(
     boolean covers(String module) {
         return (modules.isEmpty() || modules.contains(module))
                 && (tier != Tier.QUICK || !module.startsWith("tests/"))
-                && (runsLongForms() || !module.equals("tests/shaded"));
+                && (runsLongForms() || !module.equals(LONG_TIER_MODULE));
     }
 }
