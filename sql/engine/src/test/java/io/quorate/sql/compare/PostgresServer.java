@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /// A PostgreSQL server of its own, over an empty database in a folder that goes with it. It listens on a
@@ -22,11 +24,15 @@ public final class PostgresServer implements AutoCloseable {
     /// Some generated queries would take it minutes.
     private static final String TIMEOUT = "10s";
 
+    private static final Map<Kind, PostgresServer> TEMPLATES = new HashMap<>();
+
     private final Path folder;
     private final Path programs;
 
     /// 0 until [#listen].
     private int port;
+
+    private record Kind(Path programs, String superuser) {}
 
     private PostgresServer(Path folder, Path programs) {
         this.programs = programs;
@@ -45,6 +51,40 @@ public final class PostgresServer implements AutoCloseable {
     public static PostgresServer start(int major, String superuser)
             throws IOException, InterruptedException {
         Path programs = Prerequisite.postgres(major).require();
+        PostgresServer server = inNewFolder(programs);
+        runAsOwner("cp", "-Rp", template(programs, superuser).data(), server.data());
+        server.control("start");
+        return server;
+    }
+
+    /// Returns a server that never starts, and whose files new servers copy. That takes a tenth of the
+    /// CPU time of `initdb`.
+    private static synchronized PostgresServer template(Path programs, String superuser)
+            throws IOException, InterruptedException {
+        Kind kind = new Kind(programs, superuser);
+        PostgresServer template = TEMPLATES.get(kind);
+        if (template == null) {
+            template = inNewFolder(programs);
+            Runtime.getRuntime().addShutdownHook(new Thread(template::deleteFolder));
+            template.run(
+                    "initdb",
+                    "-D",
+                    template.data(),
+                    "-U",
+                    superuser,
+                    "-A",
+                    "trust",
+                    "-E",
+                    "UTF8",
+                    "--lc-collate=C",
+                    "--lc-ctype=C.UTF-8",
+                    "-N");
+            TEMPLATES.put(kind, template);
+        }
+        return template;
+    }
+
+    private static PostgresServer inNewFolder(Path programs) throws IOException {
         Path folder = Files.createTempDirectory("quorate-postgres");
         if (isRoot()) {
             Files.setOwner(
@@ -53,23 +93,7 @@ public final class PostgresServer implements AutoCloseable {
                             .getUserPrincipalLookupService()
                             .lookupPrincipalByName("nobody"));
         }
-        PostgresServer server = new PostgresServer(folder, programs);
-        String data = server.data();
-        server.run(
-                "initdb",
-                "-D",
-                data,
-                "-U",
-                superuser,
-                "-A",
-                "trust",
-                "-E",
-                "UTF8",
-                "--lc-collate=C",
-                "--lc-ctype=C.UTF-8",
-                "-N");
-        server.control("start");
-        return server;
+        return new PostgresServer(folder, programs);
     }
 
     /// Restarts the server as after a crash, and returns the port on which it then also takes TCP connections on loopback.
@@ -139,13 +163,18 @@ public final class PostgresServer implements AutoCloseable {
         return System.getProperty("user.name").equals("root");
     }
 
-    /// PostgreSQL refuses to run as root.
     private void run(String program, String... arguments) throws IOException, InterruptedException {
+        runAsOwner(programs.resolve(program).toString(), arguments);
+    }
+
+    /// Runs a program as the owner of the servers' folders. PostgreSQL refuses to run as root.
+    private static void runAsOwner(String program, String... arguments)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         if (isRoot()) {
             command.addAll(List.of("runuser", "-u", "nobody", "--"));
         }
-        command.add(programs.resolve(program).toString());
+        command.add(program);
         command.addAll(List.of(arguments));
         Process process =
                 new ProcessBuilder(command)
@@ -162,15 +191,21 @@ public final class PostgresServer implements AutoCloseable {
     public void close() {
         try {
             run("pg_ctl", "-D", data(), "-w", "-m", "immediate", "stop");
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            deleteFolder();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void deleteFolder() {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }
