@@ -3,6 +3,7 @@ package io.quorate.sql.compare;
 import io.quorate.testing.Prerequisite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.UnixDomainSocketAddress;
@@ -10,9 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /// A PostgreSQL server of its own, over an empty database in a folder that goes with it. It listens on a
@@ -24,15 +23,11 @@ public final class PostgresServer implements AutoCloseable {
     /// Some generated queries would take it minutes.
     private static final String TIMEOUT = "10s";
 
-    private static final Map<Kind, PostgresServer> TEMPLATES = new HashMap<>();
-
     private final Path folder;
     private final Path programs;
 
     /// 0 until [#listen].
     private int port;
-
-    private record Kind(Path programs, String superuser) {}
 
     private PostgresServer(Path folder, Path programs) {
         this.programs = programs;
@@ -51,20 +46,26 @@ public final class PostgresServer implements AutoCloseable {
     public static PostgresServer start(int major, String superuser)
             throws IOException, InterruptedException {
         Path programs = Prerequisite.postgres(major).require();
-        PostgresServer server = inNewFolder(programs);
-        runAsOwner("cp", "-Rp", template(programs, superuser).data(), server.data());
+        PostgresServer server = inFolder(Files.createTempDirectory("quorate-postgres"), programs);
+        runAsOwner("cp", "-Rp", template(programs, major, superuser).data(), server.data());
         server.control("start");
         return server;
     }
 
     /// Returns a server that never starts, and whose files new servers copy. That takes a tenth of the
     /// CPU time of `initdb`.
-    private static synchronized PostgresServer template(Path programs, String superuser)
+    private static synchronized PostgresServer template(Path programs, int major, String superuser)
             throws IOException, InterruptedException {
-        Kind kind = new Kind(programs, superuser);
-        PostgresServer template = TEMPLATES.get(kind);
-        if (template == null) {
-            template = inNewFolder(programs);
+        String name =
+                "quorate-postgres-%d-%s-%d-%d"
+                        .formatted(
+                                major,
+                                superuser,
+                                ProcessHandle.current().pid(),
+                                ManagementFactory.getRuntimeMXBean().getStartTime());
+        Path folder = Path.of(System.getProperty("java.io.tmpdir"), name);
+        PostgresServer template = inFolder(Files.createDirectories(folder), programs);
+        if (!Files.exists(Path.of(template.data()))) {
             Runtime.getRuntime().addShutdownHook(new Thread(template::deleteFolder));
             template.run(
                     "initdb",
@@ -79,13 +80,11 @@ public final class PostgresServer implements AutoCloseable {
                     "--lc-collate=C",
                     "--lc-ctype=C.UTF-8",
                     "-N");
-            TEMPLATES.put(kind, template);
         }
         return template;
     }
 
-    private static PostgresServer inNewFolder(Path programs) throws IOException {
-        Path folder = Files.createTempDirectory("quorate-postgres");
+    private static PostgresServer inFolder(Path folder, Path programs) throws IOException {
         if (isRoot()) {
             Files.setOwner(
                     folder,
