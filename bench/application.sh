@@ -65,21 +65,8 @@ jdk=$(find_java javac) || refuse "a JDK 25 or later is needed; set JAVA_HOME"
 TOPOLOGY=three
 . bench/servers.sh
 . bench/application/large.sh
-version=$(sed -n 's|.*<pgjdbc.version>\(.*\)</pgjdbc.version>|\1|p' pom.xml)
-pgjdbc=${PGJDBC:-$HOME/.m2/repository/org/postgresql/postgresql/$version/postgresql-$version.jar}
-if [[ ! -r $pgjdbc && ! ${PGJDBC:-} ]]; then "$quorate" --version >/dev/null; fi # the first build fetches it
-[ -r "$pgjdbc" ] || refuse "there is no $pgjdbc; set PGJDBC to pgjdbc's jar"
-
-classes=target/bench-application/$(cat bench/application/*.java | cksum | cut -d ' ' -f 1)
-if [ ! -d "$classes" ]; then
-  "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -cp "$pgjdbc" -d "$work/classes" bench/application/*.java
-  mkdir -p "${classes%/*}"
-  mv "$work/classes" "$classes"
-fi
-client() { # class step folder; without C2, which would compete with the servers for CPU
-  "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn64m -Duser.timezone=UTC -Dstdout.encoding=UTF-8 \
-    -cp "$classes:$pgjdbc" "$@"
-}
+. bench/application/client.sh
+compile_client bench/application/*.java
 statements_client() { client Application "$1" bench/application; }
 work_client() { client Work "$1" bench/application/work; }
 

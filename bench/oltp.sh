@@ -15,8 +15,6 @@
 # Quorate is restarted before each workload that has a rate. Its first minute, seconds 10 to 40, is reported beside
 # the warm rate. `three` and `leading` share their processes and warm-up.
 #
-# BASELINE=COMMAND adds a cluster of another build to the rounds. It is never restarted.
-#
 # WORKLOADS, by default the first seven:
 #   point_select read_only read_write write_only insert    sysbench's oltp_* scripts
 #   tpcb-like    pgbench's, with prepared statements
@@ -53,7 +51,6 @@ read -ra topologies <<<"${TOPOLOGIES:-${TOPOLOGY:-one three leading scattered}}"
 [[ $postgres =~ ^(yes|no)$ ]] || refuse "POSTGRES is yes or no"
 if [ -n "${NODE_PORTS:-}" ]; then
   [ -z "${TOPOLOGIES:-}" ] || refuse "the nodes at NODE_PORTS have their topology; leave out TOPOLOGIES"
-  [ -z "${BASELINE:-}" ] || refuse "BASELINE needs TOPOLOGIES, not NODE_PORTS"
   clusters=(running)
 else
   # Each entry is a cluster, as the list of the topologies that are measured on it.
@@ -87,33 +84,16 @@ fi
 if [ "$action" = measure ]; then oltp load "$pg_ports"; fi
 if [ "$restore_postgres" = yes ]; then ask "$pg_port" postgres "create database loaded template quorate"; fi
 
-baseline_ports=
-baseline_pid=
-start_baseline() { # topology
-  local served
-  exec 8< <(KEEP_DATA=${kept:+$kept/baseline} POSTGRES=no TOPOLOGIES=$1 QUORATE=$BASELINE BASELINE='' \
-    exec bench/oltp.sh serve)
-  baseline_pid=$!
-  read -r served <&8 || refuse "the baseline did not start"
-  baseline_ports=$(cut -d "'" -f 2 <<<"$served")
-}
-stop_baseline() {
-  if [ -n "$baseline_pid" ] && kill "$baseline_pid"; then wait "$baseline_pid" || true; fi
-  baseline_pid='' baseline_ports=''
-}
-trap 'stop_baseline; finish' EXIT
-
 measure_cluster() {
   local workload processes
-  oltp load "$node_ports" && oltp load "$baseline_ports" || return
+  oltp load "$node_ports" || return
   for workload in $(oltp workloads); do
     processes=running
     if [ "$cluster" != running ] && oltp restarts-for "$workload"; then
       restart_quorate
       processes=fresh
     fi
-    oltp measure "$workload" "$cluster" "$processes" "$node_ports" "$pg_ports" "$baseline_ports" "$results" \
-      || return
+    oltp measure "$workload" "$cluster" "$processes" "$node_ports" "$pg_ports" "$results" || return
   done
 }
 
@@ -136,13 +116,11 @@ for cluster in "${clusters[@]}"; do
     echo "Serving; Ctrl-C or \`kill $$\` stops the servers." >&2
     while sleep 1; do :; done
   fi
-  if [ -n "${BASELINE:-}" ]; then start_baseline "$topology"; fi
   if ! measure_cluster; then
     if [ -z "${NODE_PORTS:-}" ]; then tail -n 20 "$q_folder"/q*.log >&2; fi
     status=1
     break
   fi
-  stop_baseline
   stop_quorate
 done
 oltp report "$results"

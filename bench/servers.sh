@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Sourced by the benchmarks that talk to servers: PostgreSQL with two synchronous standbys on $pg_port and
 # Quorate with three nodes on $q_port, both empty, in folders that are gone when the script ends. Both have
 # two durable copies of three before they answer a commit. Pausing a side needs Linux and iproute2.
@@ -154,13 +155,18 @@ restart_quorate() {
 }
 
 launch_quorate() {
-  local n pid
+  local n
   if [ "$topology" = one ]; then
     "$quorate" start --data "$q_folder/q" --pg-port "$q_port" >"$q_folder/q.log" 2>&1 &
     started+=($!)
   else
     for n in 1 2 3; do start_node "$n"; done
   fi
+  await_quorate
+}
+
+await_quorate() { # until the three nodes at q_port answer
+  local n pid
   for n in 0 1 2; do
     until ask "$((q_port + n))" quorate "select 1" >/dev/null 2>&1; do
       for pid in "${started[@]}"; do

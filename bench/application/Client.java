@@ -76,8 +76,18 @@ final class Client implements AutoCloseable {
         }
     }
 
-    /// The order of the rows counts only if the statement has an ORDER BY.
+    /// Reads all results, of which a pipeline has several.
     private static Outcome outcome(long nanos, Sql sql, Statement statement) throws SQLException {
+        Outcome outcome = currentResult(nanos, sql, statement);
+        while (statement.getMoreResults() || statement.getUpdateCount() != -1) {
+            outcome = outcome.plus(currentResult(0, sql, statement));
+        }
+        return outcome;
+    }
+
+    /// The order of the rows counts only if the statement has an ORDER BY.
+    private static Outcome currentResult(long nanos, Sql sql, Statement statement)
+            throws SQLException {
         ResultSet result = statement.getResultSet();
         if (result == null) {
             return new Outcome(nanos, statement.getUpdateCount(), statement.getUpdateCount());

@@ -22,7 +22,7 @@ final class Server implements AutoCloseable {
     /// Executions of queries and DML, and how often they were planned.
     record Planning(long calls, long plans) {}
 
-    private record SessionKey(String port, String schema, int number) {}
+    private record SessionKey(String port, String schema, Client.Mode mode, int number) {}
 
     private final List<String> ports;
     private final String database;
@@ -73,14 +73,14 @@ final class Server implements AutoCloseable {
         return client;
     }
 
-    /// Returns one of the numbered clients of a schema on a node. It sends literals, and stays connected.
-    Client session(String port, String schema, int number) throws SQLException {
-        var key = new SessionKey(port, schema, number);
+    /// Returns one of the numbered clients of a schema on a node. It stays connected.
+    Client session(String port, String schema, Client.Mode mode, int number) throws SQLException {
+        var key = new SessionKey(port, schema, mode, number);
         Client client = sessions.get(key);
         if (client == null) {
-            Connection connection = connect(port, Client.Mode.LITERALS);
+            Connection connection = connect(port, mode);
             connection.setSchema(schema);
-            client = new Client(connection, Client.Mode.LITERALS);
+            client = new Client(connection, mode);
             sessions.put(key, client);
         }
         return client;
@@ -116,6 +116,19 @@ final class Server implements AutoCloseable {
                         Comparator.comparingInt(each ->
                                 Collections.frequency(leaders.values(), ports.indexOf(each) + 1)))
                 .toList();
+    }
+
+    /// Tells whether the node with this id leads all regions.
+    boolean isLedBy(int node) throws SQLException {
+        try (Statement statement = control.createStatement();
+                ResultSet regions = statement.executeQuery("SHOW REGIONS")) {
+            while (regions.next()) {
+                if (regions.getInt("leader") != node) {
+                    return false;
+                }
+            }
+            return true;
+        }
     }
 
     void resetPlanning() throws SQLException {

@@ -6,6 +6,13 @@ import java.util.stream.Collectors;
 
 /// A statement with a question mark for each value.
 record Sql(String text, List<Object> values) {
+    /// Joins statements into one text, which pgjdbc sends as a pipeline with a single Sync.
+    static Sql pipeline(List<Sql> statements) {
+        return new Sql(
+                statements.stream().map(Sql::text).collect(Collectors.joining("; ")),
+                statements.stream().flatMap(sql -> sql.values().stream()).toList());
+    }
+
     /// The statement with its values as literals.
     String withLiterals() {
         var result = new StringBuilder();

@@ -66,7 +66,7 @@ final class Work {
     }
 
     private void print(WorkKind kind) {
-        WorkKind.Run run = kind.generate(random.nextLong());
+        WorkKind.Run run = kind.generate(random.nextLong(), 1);
         System.out.printf("-- %s%nSET search_path = %s;%n", kind.name(), kind.schema());
         for (List<Sql> statements : List.of(run.prepare(), run.repeats().getFirst())) {
             statements.forEach(sql -> System.out.println(sql.withLiterals() + ";"));

@@ -8,8 +8,9 @@ import java.util.stream.Stream;
 /// A kind of the part `work`, read from its file. Besides `setup` and `rows` of [Workload], a file has these sections:
 ///
 /// - `-- prepare`: statements before each run, which are not timed. It is optional.
-/// - `-- run REPEATS CLIENTS`: a run executes these statements so many times, shared among the clients. A third word
-///   `apart` leaves the kind out of the mean.
+/// - `-- run REPEATS CLIENTS`: a run executes these statements so many times, shared among the clients. Further words
+///   may follow: `apart` leaves the kind out of the mean, `prepared` sends parameters instead of literals, and
+///   `pipeline` sends the statements of a repeat together.
 /// - `-- check`: statements that return the final contents.
 record WorkKind(
         String name, Workload workload, List<String> prepare, Section run, List<String> check) {
@@ -57,12 +58,21 @@ record WorkKind(
         return run.heading().contains("apart");
     }
 
-    Run generate(long seed) {
+    Client.Mode mode() {
+        return run.heading().contains("prepared") ? Client.Mode.JDBC : Client.Mode.LITERALS;
+    }
+
+    Run generate(long seed, int repeats) {
         var generator = new Generator(workload, seed);
         List<String> templates = run.statements();
+        boolean isPipeline = run.heading().contains("pipeline");
         return new Run(
                 generator.fillAll(prepare),
-                Stream.generate(() -> generator.fillAll(templates)).limit(repeats()).toList());
+                Stream.generate(() -> generator.fillAll(templates))
+                        .map(statements ->
+                                isPipeline ? List.of(Sql.pipeline(statements)) : statements)
+                        .limit(repeats)
+                        .toList());
     }
 
     private static WorkKind parse(String name, Path file) throws IOException {

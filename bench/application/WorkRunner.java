@@ -29,18 +29,35 @@ final class WorkRunner {
 
     /// Puts a single client on a node that does not lead, and several clients on all nodes.
     void connect() throws SQLException {
-        List<String> ports = server.portsByRegionsLed(kind.tables());
+        connect(server.portsByRegionsLed(kind.tables()));
+    }
+
+    /// Spreads the clients over the ports, beginning with the first.
+    void connect(List<String> ports) throws SQLException {
         clients.clear();
         for (int i = 0; i < kind.clients(); i++) {
             clients.add(
-                    server.session(ports.get(i % ports.size()), kind.schema(), i / ports.size()));
+                    server.session(
+                            ports.get(i % ports.size()),
+                            kind.schema(),
+                            kind.mode(),
+                            i / ports.size()));
         }
     }
 
     /// Returns the nanoseconds that the run took.
     long run(long seed) throws SQLException, InterruptedException {
-        WorkKind.Run run = kind.generate(seed);
+        WorkKind.Run run = kind.generate(seed, kind.repeats());
+        prepare(run);
+        return time(run);
+    }
+
+    void prepare(WorkKind.Run run) throws SQLException {
         execute(clients.getFirst(), run.prepare());
+    }
+
+    /// Executes the repeats of a prepared run, and returns the nanoseconds that they took.
+    long time(WorkKind.Run run) throws SQLException, InterruptedException {
         Queue<List<Sql>> pending = new ConcurrentLinkedQueue<>(run.repeats());
         if (clients.size() == 1) {
             return drain(clients.getFirst(), pending);

@@ -1,7 +1,7 @@
 """The steps of bench/oltp.sh, which starts and stops the servers. Ports are lists; an empty one means no system.
 
     validate | clusters TOPOLOGY... | workloads | restarts-for WORKLOAD | load PORTS | report RESULTS
-    measure WORKLOAD TOPOLOGIES fresh|running NODE_PORTS PG_PORTS BASELINE_PORTS RESULTS
+    measure WORKLOAD TOPOLOGIES fresh|running NODE_PORTS PG_PORTS RESULTS
 """
 
 import json
@@ -23,7 +23,7 @@ from clients import Sample
 from processes import RECOVERY_SECONDS, Failure, paused
 from report import Record, Report
 from scenarios import Figure
-from servers import BASELINE, System
+from servers import System
 
 WARM_UP_STEP_SECONDS = 8
 WARM_COMPILER_CORES = 0.15
@@ -60,8 +60,7 @@ def load(ports: str) -> None:
             progress(f"{system.name}: loaded {dataset.name} in {time.monotonic() - start:.0f} s")
 
 
-def measure(workload: str, cluster: str, processes: str, node_ports: str, pg_ports: str, baseline_ports: str,
-            results: str) -> None:
+def measure(workload: str, cluster: str, processes: str, node_ports: str, pg_ports: str, results: str) -> None:
     """Appends the workload's figures to the results once its data has passed the checks."""
     if cluster == "scattered" and workload not in datasets.OF_WORKLOAD:
         return  # it makes its own tables, so they would not be scattered
@@ -69,7 +68,6 @@ def measure(workload: str, cluster: str, processes: str, node_ports: str, pg_por
     others = [System(pg_ports)] if pg_ports else []
     if not quorate.is_quorate or any(system.is_quorate for system in others):
         raise Failure("NODE_PORTS must be Quorate's and PG_PORTS PostgreSQL's")
-    others += [System(baseline_ports, BASELINE)] if baseline_ports else []
     records = []
     for topology, system, figures in rounds(workload, cluster.split(), processes == "fresh", quorate, others):
         title = topologies.title(topology, quorate)

@@ -3,11 +3,12 @@
 import os
 import statistics
 from collections.abc import Callable, Iterable
+from functools import partial
 from typing import NamedTuple, TypeVar
 
 import datasets
 import settings
-from servers import BASELINE, POSTGRES, QUORATE
+from servers import POSTGRES, QUORATE
 
 NONE = "–"
 T = TypeVar("T")
@@ -37,13 +38,13 @@ class Report:
         if rates:
             parts += ["### Transactions per second",
                       self._comparison([self._compared(name, name, "tps") for name in rates] + self._mean()),
-                      *self._first_minute(rates), *self._baseline(rates),
+                      *self._first_minute(rates),
                       "### Latency and cost per transaction", self._costs(rates),
-                      "CPU time is that of all server processes, standbys included. Calls and one-way messages go "
-                      "from one node to another; fsyncs are those of the three Raft logs. Retries are the errors "
-                      "after which a client tried again, in all rounds together. JIT cores is the CPU that the "
-                      "compiler threads used; above 0.15, the rate is not yet the warm one. Other load is the most CPU that "
-                      "neither the measured server nor its clients used in a round, in cores."]
+                      ("CPU time is that of all server processes, standbys included. Calls and one-way messages go "
+                       "from one node to another; fsyncs are those of the three Raft logs. Retries are the errors "
+                       "after which a client tried again, in all rounds together. JIT cores is the CPU that the "
+                       "compiler threads used; above 0.15, the rate is not yet the warm one. Other load is the most CPU that "
+                       "neither the measured server nor its clients used in a round, in cores.")]
         if others:
             parts += ["### Further workloads",
                       self._comparison([self._compared(f"{name}: {label}", name, label) for name, label in others])]
@@ -88,9 +89,7 @@ class Report:
         rows = []
         for topology in self._topologies:
             for workload in workloads:
-                def ours(label: str) -> list[float]:
-                    return self._values(topology, workload, QUORATE, label)
-
+                ours = partial(self._values, topology, workload, QUORATE)
                 for first in ours("first minute tps"):
                     postgres = self._values(topology, workload, POSTGRES, "tps")
                     rows.append([topology.capitalize(), workload, _number(first), _cell(ours("tps")),
@@ -105,20 +104,6 @@ class Report:
                 "JIT cores", "JIT cores, warm", "other load"]
         return [f"### Seconds {settings.FIRST_MINUTE_FROM} to {settings.FIRST_MINUTE_TO} on freshly started processes",
                 _table(head, rows)]
-
-    def _baseline(self, workloads: list[str]) -> list[str]:
-        """The baseline's clients are always on all nodes."""
-        rows = []
-        for topology in self._topologies:
-            for workload in workloads:
-                ratios = self._ratios(topology, workload, "tps", BASELINE)
-                if ratios:
-                    rows.append([topology.capitalize(), workload,
-                                 *(_cell(self._values(topology, workload, system, label))
-                                   for label in ("tps", "CPU µs", "JIT cores") for system in (QUORATE, BASELINE)),
-                                 f"**{_cell(ratios)}**", _cell(ratios, min)])
-        head = ["", "", "tps", BASELINE, "CPU µs", BASELINE, "JIT cores", BASELINE, "Ratio, median", "Ratio, lowest"]
-        return ["### Against the baseline", _table(head, rows)] if rows else []
 
     def _costs(self, workloads: list[str]) -> str:
         medians = ("p99 ms", "CPU µs", "calls", "messages", "fsyncs", "warm-up s", "JIT cores")
@@ -136,9 +121,9 @@ class Report:
             return NONE
         return f"{retries:,.0f} ({100 * retries / transactions:.2f} %)" if retries else "0"
 
-    def _ratios(self, topology: str, workload: str, label: str, peer: str = POSTGRES) -> list[float]:
+    def _ratios(self, topology: str, workload: str, label: str) -> list[float]:
         better = next((one.better for one in self._records if (one.workload, one.label) == (workload, label)), "")
-        pairs = zip(self._values(topology, workload, QUORATE, label), self._values(topology, workload, peer, label))
+        pairs = zip(self._values(topology, workload, QUORATE, label), self._values(topology, workload, POSTGRES, label))
         if better == "higher":
             return [ours / theirs for ours, theirs in pairs]
         return [theirs / ours for ours, theirs in pairs] if better == "lower" else []

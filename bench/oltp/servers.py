@@ -12,7 +12,6 @@ from processes import Failure, family_ticks, listener
 
 POSTGRES = "PostgreSQL"
 QUORATE = "Quorate"
-BASELINE = "Baseline"
 HOST = "127.0.0.1"
 TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
 
@@ -25,7 +24,7 @@ COUNTERS = {
 
 
 def run(command: list[str], stdin: str = "", env: dict[str, str] | None = None) -> str:
-    done = subprocess.run(command, input=stdin, env=env, text=True, capture_output=True)
+    done = subprocess.run(command, input=stdin, env=env, text=True, capture_output=True, check=False)
     if done.returncode != 0:
         raise Failure(f"{' '.join(command)}\n{done.stdout}{done.stderr}")
     return done.stdout
@@ -41,14 +40,14 @@ def psql(port: int, script: str) -> str:
 
 
 class System:
-    def __init__(self, ports: str, name: str = QUORATE) -> None:
+    def __init__(self, ports: str) -> None:
         """For PostgreSQL, the ports after the first are standbys: they count for CPU time but get no clients."""
         if not re.fullmatch(r"[\d ]+", ports):
             raise Failure(f"ports are numbers with spaces between them, not '{ports}'")
         every_port = [int(port) for port in ports.split()]
         self.pids = {listener(port) for port in every_port}
         self.is_quorate = QUORATE in psql(every_port[0], "select version()")
-        self.name = name if self.is_quorate else POSTGRES
+        self.name = QUORATE if self.is_quorate else POSTGRES
         self.ports = every_port if self.is_quorate else every_port[:1] * 3  # one for each client process
         self._node_ports = every_port if self.is_quorate else []
 

@@ -1,6 +1,11 @@
-"""A TCP proxy on loopback that adds latency and does not limit throughput."""
+"""A TCP proxy on loopback that adds latency and does not limit throughput.
 
+    proxy.py ROUND_TRIP_MS PORT:TARGET...    forwards the ports until it is killed
+"""
+
+import signal
 import socket
+import sys
 import time
 from contextlib import suppress
 from queue import SimpleQueue
@@ -47,3 +52,9 @@ class DelayingProxy:
                     time.sleep(early)
                 sink.sendall(data)
             sink.shutdown(socket.SHUT_WR)
+
+
+if __name__ == "__main__":
+    proxy = DelayingProxy({int(port): int(target) for port, target in (pair.split(":") for pair in sys.argv[2:])})
+    proxy.round_trip_seconds = int(sys.argv[1]) / 1000
+    signal.pause()

@@ -1,0 +1,112 @@
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/// One of the three clusters of a comparison. Its first node leads all regions and the oracle.
+final class Side {
+    enum Counter {
+        RAFT_ENTRIES("Raft entries", "quorate_raftstore_proposals_total"),
+        LOG_BYTES("Log bytes", "quorate_raftstore_log_written_bytes_total"),
+        REGION_READS("Region reads", "quorate_region_reads_total"),
+        REGION_COMMANDS("Region commands", "quorate_region_commands_total"),
+        CALLS("Calls", "quorate_network_calls_total"),
+        MESSAGES("Messages", "quorate_network_messages_total"),
+        PLANS("Plans", "quorate_sql_plans_total");
+
+        final String title;
+        private final String metric;
+
+        Counter(String title, String metric) {
+            this.title = title;
+            this.metric = metric;
+        }
+    }
+
+    private static final int NODES = 3;
+    private static final Duration PLACEMENT_TIMEOUT = Duration.ofMinutes(2);
+
+    /// The cluster is quiet once it uses less than a fifth of a core for this long.
+    private static final Duration QUIET_STEP = Duration.ofMillis(10);
+
+    private static final int QUIET_STEPS_MAX = 50;
+
+    final String name;
+    final List<String> ports;
+    final Server server;
+    final CpuClock clock;
+    private final int firstMetricsPort;
+
+    /// Connects to the nodes at `PORT:METRICS_PORT:PID,PID,PID`. The ports are those of the first node.
+    Side(String name, String address) throws SQLException {
+        String[] parts = address.split(":");
+        int firstPort = Integer.parseInt(parts[0]);
+        this.name = name;
+        ports = IntStream.range(firstPort, firstPort + NODES).mapToObj(Integer::toString).toList();
+        firstMetricsPort = Integer.parseInt(parts[1]);
+        clock = new CpuClock(Arrays.stream(parts[2].split(",")).map(Integer::valueOf).toList());
+        server = new Server(ports, "quorate");
+        server.execute("ALTER SYSTEM SET leader_zone = 'zone1'");
+    }
+
+    boolean isPlaced() throws SQLException {
+        return server.isLedBy(1);
+    }
+
+    void awaitPlacement() throws SQLException, InterruptedException {
+        long start = System.nanoTime();
+        while (!isPlaced()) {
+            if (System.nanoTime() - start > PLACEMENT_TIMEOUT.toNanos()) {
+                throw new IllegalStateException(
+                        "the leaders of the " + name + " do not move to its first node");
+            }
+            Thread.sleep(200);
+        }
+    }
+
+    /// Waits for the work that follows a reply, such as the followers' apply, and returns the CPU clock's reading.
+    long settle() throws IOException, InterruptedException {
+        long nanos = clock.nanos();
+        for (int step = 0; step < QUIET_STEPS_MAX; step++) {
+            long before = nanos;
+            Thread.sleep(QUIET_STEP);
+            nanos = clock.nanos();
+            if (nanos - before < QUIET_STEP.toNanos() / 5) {
+                break;
+            }
+        }
+        return nanos;
+    }
+
+    /// Sums the counters over the nodes. A counter that the build lacks has no entry. A query would count itself,
+    /// so this reads `/metrics`.
+    Map<Counter, Double> counters() throws IOException {
+        Map<Counter, Double> sums = new EnumMap<>(Counter.class);
+        for (int port = firstMetricsPort; port < firstMetricsPort + NODES; port++) {
+            URI metrics = URI.create("http://127.0.0.1:" + port + "/metrics");
+            try (InputStream reply =
+                    metrics.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+                for (String line :
+                        new String(reply.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
+                    for (Counter counter : Counter.values()) {
+                        if (line.startsWith(counter.metric)) {
+                            sums.merge(
+                                    counter,
+                                    Double.valueOf(line.substring(line.lastIndexOf(' '))),
+                                    Double::sum);
+                        }
+                    }
+                }
+            }
+        }
+        return sums;
+    }
+}

@@ -1,0 +1,220 @@
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/// A workload of the comparison. A seed determines the statements of a run, so all sides do the same work.
+interface Task {
+    interface Run {
+        /// Executes the statements, and returns the elapsed nanoseconds.
+        long time() throws SQLException, InterruptedException;
+    }
+
+    String name();
+
+    String group();
+
+    /// Returns how often a run repeats the workload's statements.
+    int repeats();
+
+    /// Returns the tables to load, which workloads may share.
+    Workload data();
+
+    /// Executes what precedes a run and is not measured.
+    Run prepare(Side side, long seed) throws SQLException;
+
+    /// Tells whether the answers must agree after each run. Concurrent clients may leave other rows for later.
+    boolean hasOneClient();
+
+    /// Adds the final contents of the tables to the answers.
+    void check(Side side) throws SQLException;
+
+    WorkRunner.Answers answers(Side side);
+
+    /// Returns the workloads with these names or in these groups, or all if there are no names.
+    static List<Task> select(List<String> names, Executor threads) throws IOException {
+        List<Task> all = new ArrayList<>();
+        for (WorkKind kind : WorkKind.read(Path.of("bench/compare/short"), List.of())) {
+            all.add(new OfFile(kind, "short", kind.repeats(), threads));
+        }
+        Workload application = Workload.read(Path.of("bench/application"), Statements.SHRINK);
+        all.add(new Statements(application, false));
+        all.add(new Statements(application, true));
+        for (WorkKind kind : WorkKind.read(Path.of("bench/application/work"), List.of())) {
+            // Short runs, so that the machine's speed changes little within a pair.
+            all.add(new OfFile(kind, "work", Math.ceilDiv(kind.repeats(), 5), threads));
+        }
+        List<String> known =
+                all.stream()
+                        .flatMap(task -> Stream.of(task.group(), task.name()))
+                        .distinct()
+                        .toList();
+        for (String name : names) {
+            if (!known.contains(name)) {
+                throw new IllegalArgumentException("KINDS takes " + known + ", not " + name);
+            }
+        }
+        return all.stream()
+                .filter(task ->
+                        names.isEmpty()
+                                || names.contains(task.name())
+                                || names.contains(task.group()))
+                .toList();
+    }
+
+    /// Runs a [WorkKind].
+    final class OfFile implements Task {
+        private final WorkKind kind;
+        private final String group;
+        private final int repeats;
+        private final Executor threads;
+        private final Map<Side, WorkRunner> runners = new ConcurrentHashMap<>();
+
+        OfFile(WorkKind kind, String group, int repeats, Executor threads) {
+            this.kind = kind;
+            this.group = group;
+            this.repeats = repeats;
+            this.threads = threads;
+        }
+
+        @Override
+        public String name() {
+            return kind.name();
+        }
+
+        @Override
+        public String group() {
+            return group;
+        }
+
+        @Override
+        public int repeats() {
+            return repeats;
+        }
+
+        @Override
+        public Workload data() {
+            return kind.workload();
+        }
+
+        @Override
+        public Run prepare(Side side, long seed) throws SQLException {
+            WorkRunner runner =
+                    runners.computeIfAbsent(side, _ -> new WorkRunner(kind, side.server, threads));
+            runner.connect(side.ports.reversed());
+            WorkKind.Run run = kind.generate(seed, repeats);
+            runner.prepare(run);
+            return () -> runner.time(run);
+        }
+
+        @Override
+        public boolean hasOneClient() {
+            return kind.clients() == 1;
+        }
+
+        @Override
+        public void check(Side side) throws SQLException {
+            runners.get(side).check();
+        }
+
+        @Override
+        public WorkRunner.Answers answers(Side side) {
+            return runners.get(side).answers();
+        }
+    }
+
+    /// Runs each of an application's reads, or each of its writes, once in each mode. The statements take turns
+    /// among the nodes.
+    final class Statements implements Task {
+        static final int SHRINK = 5;
+
+        private final Workload workload;
+        private final boolean writes;
+        private final Map<Side, Client.Outcome> outcomes = new ConcurrentHashMap<>();
+
+        Statements(Workload workload, boolean writes) {
+            this.workload = workload;
+            this.writes = writes;
+        }
+
+        @Override
+        public String name() {
+            return writes ? "orm_writes" : "orm_reads";
+        }
+
+        @Override
+        public String group() {
+            return "statements";
+        }
+
+        @Override
+        public int repeats() {
+            return 1;
+        }
+
+        @Override
+        public Workload data() {
+            return workload;
+        }
+
+        @Override
+        public Run prepare(Side side, long seed) throws SQLException {
+            var generator = new Generator(workload, seed);
+            List<Map.Entry<Client, List<Sql>>> steps = new ArrayList<>();
+            for (Client.Mode mode : Client.Mode.values()) {
+                for (Workload.Kind kind : workload.kinds()) {
+                    if (kind.writes() == writes) {
+                        // Forwarding may leave gaps in a sequence, so generated keys are returned
+                        // on the leader.
+                        boolean returnsKeys =
+                                kind.templates().stream()
+                                        .anyMatch(text -> text.contains("RETURNING"));
+                        String port =
+                                side.ports.get(returnsKeys ? 0 : steps.size() % side.ports.size());
+                        steps.add(
+                                Map.entry(
+                                        side.server.session(port, "public", mode, 0),
+                                        generator.statements(kind)));
+                    }
+                }
+            }
+            return () -> {
+                long nanos = 0;
+                for (Map.Entry<Client, List<Sql>> step : steps) {
+                    nanos += execute(side, step.getKey(), step.getValue());
+                }
+                return nanos;
+            };
+        }
+
+        @Override
+        public boolean hasOneClient() {
+            return true;
+        }
+
+        @Override
+        public void check(Side side) throws SQLException {
+            Client client =
+                    side.server.session(side.ports.getFirst(), "public", Client.Mode.LITERALS, 0);
+            for (String table : writes ? workload.tables().keySet() : List.<String>of()) {
+                execute(side, client, List.of(new Sql("SELECT * FROM " + table, List.of())));
+            }
+        }
+
+        @Override
+        public WorkRunner.Answers answers(Side side) {
+            return new WorkRunner.Answers(outcomes.get(side).rows(), outcomes.get(side).hash());
+        }
+
+        private long execute(Side side, Client client, List<Sql> statements) throws SQLException {
+            Client.Outcome outcome = client.run(statements);
+            outcomes.merge(side, outcome, Client.Outcome::plus);
+            return outcome.nanos();
+        }
+    }
+}
