@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Compares two builds of Quorate by counted work, CPU time and elapsed time. A second copy of the baseline is the
-# control. Prints Markdown, with progress on stderr. It takes about nine minutes, after the builds.
+# control. Prints Markdown, with progress on stderr. It takes about ten minutes, after the builds.
 #
 #   bench/compare.sh BASELINE [CANDIDATE]
 #
@@ -10,7 +10,7 @@
 #   KINDS="hot_row short"   workloads or their groups, by default all. The groups are `short` (the files in
 #                           bench/compare/short), `statements` (orm_reads and orm_writes) and `work` (the files in
 #                           bench/application/work)
-#   MEASURE_SECONDS         the time for the pairs, by default 90 for each workload and at most 380
+#   RUN_SECONDS             for loading, warming up and measuring; by default 30, and 90 a workload, at most 510
 #   DELAY_MS=0              adds this to each round trip between nodes; elapsed time then decides instead of CPU time
 #   SEED=1                  of the statements and of the order of the sides
 #   QUORATE_HEAP=1g         of each of the nine nodes
@@ -49,7 +49,7 @@ build_commit() { # installation, which is named after its commit
   echo "Building $commit (log: $1.log)" >&2
   mkdir -p "$sources" "${1%/*}"
   git archive "$commit" | tar -x -C "$sources"
-  (cd "$sources" && JAVA_HOME=$jdk MAVEN_OPTS="-XX:TieredStopAtLevel=1 $maven_options" \
+  (cd "$sources" && JAVA_HOME=$jdk MAVEN_OPTS=$maven_options \
     mvn -B -DskipTests -Dassembly.skipAssembly -pl server -am package) >"$1.log" 2>&1 </dev/null ||
     fail "the build of $commit failed; see $1.log."
   cp -R "$sources/server/src/dist/." "$sources/server/target/quorate"
@@ -119,6 +119,6 @@ done
 echo "# ${2:-This checkout} against $1"
 status=0
 client Comparison "${sides[@]}" || status=$?
-if ((status == 1)); then tail -n 5 "$work"/side*/q*.log >&2; fi
+if ((status == 1)); then (cd "$work" && grep -E ' (WARN|ERROR) ' side*/q*.log | sort -t : -k 2 | tail -n 20 >&2) || true; fi
 echo "Finished after $SECONDS s" >&2
 exit "$status"

@@ -5,11 +5,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,6 +37,23 @@ final class Comparison {
 
     private static final double ENOUGH_MARGIN = 0.02;
 
+    /// From this many repeats on, the last entry is too small a part of a run to wait for its apply on the followers.
+    private static final int MANY_REPEATS = 30;
+
+    /// Shortens the text of a failed statement, which may have thousands of values.
+    private static final int MESSAGE_LENGTH_MAX = 500;
+
+    /// A statement has failed, or the sides have answered differently.
+    private static final class WorkloadException extends IllegalStateException {
+        WorkloadException(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
+
+    private interface TaskStep {
+        void run(Task task) throws IOException, SQLException, InterruptedException;
+    }
+
     private interface Step {
         void run(Side side) throws Exception;
     }
@@ -40,16 +61,19 @@ final class Comparison {
     private final ExecutorService threads =
             Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
     private final List<Task> tasks = Task.select(Settings.words("KINDS"), threads);
-    private final int seconds =
-            Settings.number("MEASURE_SECONDS", Math.min(380, 90 * tasks.size()), 1);
+    private final Duration limit =
+            Duration.ofSeconds(
+                    Settings.number("RUN_SECONDS", Math.min(510, 30 + 90 * tasks.size()), 1));
     private final int delayMillis = Settings.number("DELAY_MS", 0, 0);
     private final Pair.Measure deciding =
             delayMillis == 0 ? Pair.Measure.CPU : Pair.Measure.ELAPSED;
     private final SplittableRandom random = new SplittableRandom(Settings.number("SEED", 1, 0));
     private final long startNanos = System.nanoTime();
     private final List<Side> sides = new ArrayList<>();
-    private final Map<Side, Map<Side.Counter, Double>> idleCountsPerNano = new HashMap<>();
+    private final Map<Side, Map<Side.Counter, Double>> idleCountsPerNano =
+            new ConcurrentHashMap<>();
     private final Map<Task, List<Pair>> pairs = new LinkedHashMap<>();
+    private final List<String> failures = new ArrayList<>();
 
     private Comparison() throws IOException {
         tasks.forEach(task -> pairs.put(task, new ArrayList<>()));
@@ -58,18 +82,15 @@ final class Comparison {
     public static void main(String[] arguments) throws Exception {
         try {
             var comparison = new Comparison();
-            System.exit(arguments[0].equals("validate") || comparison.run(arguments) ? 0 : 3);
+            System.exit(arguments[0].equals("validate") ? 0 : comparison.run(arguments));
         } catch (IllegalArgumentException | IllegalStateException e) {
-            System.err.println("compare.sh: " + e.getMessage());
-            for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
-                System.err.println("  " + cause);
-            }
+            System.err.println("compare.sh: " + describe(e));
             System.exit(e instanceof IllegalArgumentException ? 2 : 1);
         }
     }
 
-    /// Prints the report, and returns whether all of it is usable.
-    private boolean run(String[] addresses) throws Exception {
+    /// Prints the report, and returns the exit status.
+    private int run(String[] addresses) throws Exception {
         for (String name : List.of("baseline", "control", "candidate")) {
             sides.add(new Side(name, addresses[sides.size()]));
         }
@@ -78,50 +99,82 @@ final class Comparison {
         sampleIdleCounts();
         measure();
         progress("Checking the tables");
-        for (Task task : tasks) {
-            onAllSides(task.name(), task::check);
-            compareAnswers(task);
-        }
-        return new ComparisonReport(pairs, sides).print(deciding, delayMillis);
+        forEach(
+                tasks,
+                task -> {
+                    onAllSides(task.name(), task::check);
+                    compareAnswers(task);
+                });
+        boolean isUsable =
+                !pairs.isEmpty() && new ComparisonReport(pairs, sides).print(deciding, delayMillis);
+        failures.forEach(failure -> System.out.printf("%n**Error:** %s%n", failure));
+        return !failures.isEmpty() ? 1 : isUsable ? 0 : 3;
     }
 
-    private void load() throws InterruptedException {
-        progress("Loading");
-        onAllSides("placement", Side::awaitPlacement);
-        for (Workload data : tasks.stream().map(Task::data).distinct().toList()) {
-            onAllSides(
-                    "loading " + data.tables().keySet(),
-                    side -> {
-                        side.server.execute("RESET search_path");
-                        side.server.load(data);
-                    });
-        }
-    }
-
-    /// Runs the sides at once, for a sixth of the time of the measurement and at least twice.
-    private void warmUp() throws InterruptedException {
-        progress("Warming up");
-        long start = System.nanoTime();
-        for (int round = 0;
-                round < 2 || isWithin(start, Duration.ofSeconds(seconds).dividedBy(6));
-                round++) {
-            for (Task task : tasks) {
-                long turnStart = System.nanoTime();
-                do {
-                    long seed = random.nextLong();
-                    onAllSides(task.name(), side -> task.prepare(side, seed).time());
-                } while (isWithin(turnStart, TURN.dividedBy(2)));
+    /// Runs a step for those of the workloads that have not failed. A failure drops the workload's results and fails
+    /// the comparison at its end, so that the other workloads are still measured.
+    private void forEach(List<Task> some, TaskStep step)
+            throws IOException, SQLException, InterruptedException {
+        for (Task task : some) {
+            try {
+                if (pairs.containsKey(task)) {
+                    step.run(task);
+                }
+            } catch (WorkloadException e) {
+                pairs.remove(task);
+                failures.add(describe(e));
+                progress(failures.getLast());
             }
         }
     }
 
+    private void load() throws IOException, SQLException, InterruptedException {
+        progress("Loading");
+        awaitPlacement();
+        Set<Workload> loaded = new HashSet<>();
+        forEach(
+                tasks,
+                task -> {
+                    if (loaded.add(task.data())) {
+                        onAllSides(
+                                "loading " + task.name(),
+                                side -> {
+                                    side.server.execute("RESET search_path");
+                                    side.server.load(task.data());
+                                });
+                    }
+                });
+    }
+
+    private void awaitPlacement() throws SQLException, InterruptedException {
+        for (Side side : sides) {
+            side.awaitPlacement();
+        }
+    }
+
+    /// Runs the sides at once, for a tenth of the whole time and at least one round.
+    private void warmUp() throws IOException, SQLException, InterruptedException {
+        progress("Warming up");
+        long start = System.nanoTime();
+        do {
+            forEach(tasks, this::warmUp);
+        } while (!pairs.isEmpty() && isWithin(start, limit.dividedBy(10)));
+    }
+
+    private void warmUp(Task task) throws InterruptedException {
+        long start = System.nanoTime();
+        do {
+            long seed = random.nextLong();
+            onAllSides(task.name(), side -> task.prepare(side, seed).time());
+        } while (isWithin(start, TURN.dividedBy(2)));
+    }
+
     private void sampleIdleCounts() throws IOException, InterruptedException {
         for (Side side : sides) {
-            side.clock.findThreads();
-            side.settle();
+            side.settleFollowers();
             side.counters(); // The first request is slow.
         }
-        Map<Side, Map<Side.Counter, Double>> rates = Collections.synchronizedMap(idleCountsPerNano);
+
         onAllSides(
                 "counting",
                 side -> {
@@ -132,27 +185,30 @@ final class Comparison {
                     Map<Side.Counter, Double> counts = side.counters();
                     counts.replaceAll((counter, after) ->
                             (after - before.getOrDefault(counter, 0.0)) / nanos);
-                    rates.put(side, counts);
+                    idleCountsPerNano.put(side, counts);
                 });
     }
 
     private void measure() throws IOException, SQLException, InterruptedException {
-        long start = System.nanoTime();
-        Duration limit = Duration.ofSeconds(seconds);
-        List<Task> open = new ArrayList<>(tasks);
+        List<Task> open = new ArrayList<>(pairs.keySet());
         for (int round = 1; !open.isEmpty(); round++) {
             progress("Round " + round + ", of " + open.size() + " workloads");
             Collections.shuffle(open, random);
-            for (Task task : open) {
-                if (isWithin(start, limit) || pairs.get(task).size() < COUNTED_PAIRS) {
-                    takeTurn(task);
-                }
-            }
-            open.removeIf(task ->
-                    isWithin(start, limit)
-                            ? isPrecise(pairs.get(task))
-                            : pairs.get(task).size() >= COUNTED_PAIRS);
+            forEach(
+                    open,
+                    task -> {
+                        if (needsPairs(task)) {
+                            takeTurn(task);
+                        }
+                    });
+            open.removeIf(task -> !pairs.containsKey(task) || !needsPairs(task));
         }
+    }
+
+    private boolean needsPairs(Task task) {
+        List<Pair> measured = pairs.get(task);
+        return measured.size() < COUNTED_PAIRS
+                || (isWithin(startNanos, limit) && !isPrecise(measured));
     }
 
     private boolean isPrecise(List<Pair> measured) {
@@ -162,8 +218,8 @@ final class Comparison {
     }
 
     private void takeTurn(Task task) throws IOException, SQLException, InterruptedException {
+        awaitPlacement();
         for (Side side : sides) {
-            side.awaitPlacement();
             side.clock.findThreads();
         }
         List<Pair> turn = new ArrayList<>();
@@ -188,13 +244,8 @@ final class Comparison {
     private Pair runPair(Task task, boolean isCounted) throws IOException, InterruptedException {
         long seed = random.nextLong();
         // Preparing all sides first keeps the measured runs close together.
-        Map<Side, Task.Run> runs = Collections.synchronizedMap(new HashMap<>());
-        onAllSides(
-                task.name(),
-                side -> {
-                    runs.put(side, task.prepare(side, seed));
-                    side.settle();
-                });
+        Map<Side, Task.Run> runs = new ConcurrentHashMap<>();
+        onAllSides(task.name(), side -> runs.put(side, task.prepare(side, seed)));
         List<Side> order = new ArrayList<>(sides);
         Collections.shuffle(order, random);
         Map<Side, Pair.Cost> costs = new HashMap<>();
@@ -203,8 +254,8 @@ final class Comparison {
                 costs.put(
                         side,
                         isCounted
-                                ? countAndTime(side, runs.get(side))
-                                : time(side, runs.get(side)));
+                                ? countAndTime(task, side, runs.get(side))
+                                : time(task, side, runs.get(side)));
             } catch (SQLException e) {
                 throw failure(task.name(), side, e);
             }
@@ -215,19 +266,20 @@ final class Comparison {
         return new Pair(costs.get(sides.get(0)), costs.get(sides.get(1)), costs.get(sides.get(2)));
     }
 
-    private static Pair.Cost time(Side side, Task.Run run)
+    private static Pair.Cost time(Task task, Side side, Task.Run run)
             throws IOException, SQLException, InterruptedException {
         long before = side.clock.nanos();
         long elapsed = run.time();
-        return new Pair.Cost(side.settle() - before, elapsed, Map.of());
+        long after = task.repeats() < MANY_REPEATS ? side.settleFollowers() : side.settle();
+        return new Pair.Cost(after - before, elapsed, Map.of());
     }
 
-    private Pair.Cost countAndTime(Side side, Task.Run run)
+    private Pair.Cost countAndTime(Task task, Side side, Task.Run run)
             throws IOException, SQLException, InterruptedException {
         long start = System.nanoTime();
         Map<Side.Counter, Double> before = side.counters();
         side.settle();
-        Pair.Cost cost = time(side, run);
+        Pair.Cost cost = time(task, side, run);
         long nanos = System.nanoTime() - start;
         Map<Side.Counter, Double> counts = new EnumMap<>(Side.Counter.class);
         side.counters()
@@ -243,9 +295,10 @@ final class Comparison {
         WorkRunner.Answers expected = task.answers(sides.getFirst());
         for (Side side : sides) {
             if (!task.answers(side).equals(expected)) {
-                throw new IllegalStateException(
+                throw new WorkloadException(
                         "%s: the %s gave other answers than the baseline: %s instead of %s"
-                                .formatted(task.name(), side.name, task.answers(side), expected));
+                                .formatted(task.name(), side.name, task.answers(side), expected),
+                        null);
             }
         }
     }
@@ -268,8 +321,17 @@ final class Comparison {
         }
     }
 
-    private static IllegalStateException failure(String what, Side side, Throwable cause) {
-        return new IllegalStateException(what + " failed on the " + side.name, cause);
+    private static WorkloadException failure(String what, Side side, Throwable cause) {
+        return new WorkloadException(what + " failed on the " + side.name, cause);
+    }
+
+    private static String describe(Throwable failure) {
+        String message = Objects.toString(failure.getMessage(), failure.toString());
+        String start =
+                message.length() > MESSAGE_LENGTH_MAX
+                        ? message.substring(0, MESSAGE_LENGTH_MAX) + "…"
+                        : message;
+        return failure.getCause() == null ? start : start + ": " + describe(failure.getCause());
     }
 
     private static boolean isWithin(long startNanos, Duration limit) {

@@ -34,6 +34,9 @@ final class Side {
     private static final int NODES = 3;
     private static final Duration PLACEMENT_TIMEOUT = Duration.ofMinutes(2);
 
+    /// Followers learn of the last commit at the leader's next tick, within 100 ms.
+    private static final Duration COMMIT_ANNOUNCEMENT = Duration.ofMillis(105);
+
     /// The cluster is quiet once it uses less than a fifth of a core for this long.
     private static final Duration QUIET_STEP = Duration.ofMillis(10);
 
@@ -72,7 +75,13 @@ final class Side {
         }
     }
 
-    /// Waits for the work that follows a reply, such as the followers' apply, and returns the CPU clock's reading.
+    /// Waits until the followers have applied the last entry too, and returns the CPU clock's reading.
+    long settleFollowers() throws IOException, InterruptedException {
+        Thread.sleep(COMMIT_ANNOUNCEMENT);
+        return settle();
+    }
+
+    /// Waits until the cluster is quiet, and returns the CPU clock's reading.
     long settle() throws IOException, InterruptedException {
         long nanos = clock.nanos();
         for (int step = 0; step < QUIET_STEPS_MAX; step++) {

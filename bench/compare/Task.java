@@ -26,7 +26,7 @@ interface Task {
     Workload data();
 
     /// Executes what precedes a run and is not measured.
-    Run prepare(Side side, long seed) throws SQLException;
+    Run prepare(Side side, long seed) throws IOException, SQLException, InterruptedException;
 
     /// Tells whether the answers must agree after each run. Concurrent clients may leave other rows for later.
     boolean hasOneClient();
@@ -103,12 +103,16 @@ interface Task {
         }
 
         @Override
-        public Run prepare(Side side, long seed) throws SQLException {
+        public Run prepare(Side side, long seed)
+                throws IOException, SQLException, InterruptedException {
             WorkRunner runner =
                     runners.computeIfAbsent(side, _ -> new WorkRunner(kind, side.server, threads));
             runner.connect(side.ports.reversed());
             WorkKind.Run run = kind.generate(seed, repeats);
-            runner.prepare(run);
+            if (!run.prepare().isEmpty()) {
+                runner.prepare(run);
+                side.settleFollowers();
+            }
             return () -> runner.time(run);
         }
 
