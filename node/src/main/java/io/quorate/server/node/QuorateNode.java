@@ -4,7 +4,6 @@ import io.quorate.common.codec.VersionRange;
 import io.quorate.common.descriptor.BoundedTemporaryFiles;
 import io.quorate.common.descriptor.DescriptorBudget;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks.Task;
@@ -322,16 +321,10 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private static Env boundTemporaryFiles(Env machine, DescriptorBudget descriptors) {
-        return new MachineEnv(
-                machine.node(),
-                machine.clock(),
-                machine.random(),
+        return new DiskReplacingEnv(
+                machine,
                 new BoundedTemporaryFiles(
-                        machine.disk(), TEMPORARY_DIRECTORY, descriptors.temporaryFiles()),
-                machine.network(),
-                machine.tasks(),
-                machine.metrics(),
-                (_, reason, cause) -> machine.halt(reason, cause));
+                        machine.disk(), TEMPORARY_DIRECTORY, descriptors.temporaryFiles()));
     }
 
     /// Begins to serve PostgreSQL clients. Throws [java.net.BindException] when the port is taken.

@@ -95,6 +95,20 @@ final class RestlessClusterTest {
         }
     }
 
+    @Test
+    void evenASmallIndexIsBuiltByTasks() throws IOException {
+        try (RestlessCluster cluster = new RestlessCluster(data, seed());
+                PostgresConnection connection = cluster.connect()) {
+            for (String sql :
+                    List.of(
+                            "CREATE TABLE t AS SELECT generate_series(1, 100) AS n",
+                            "CREATE INDEX ON t (n)")) {
+                assertThat(connection.ask(sql)).as(sql).isInstanceOf(Answer.Rows.class);
+            }
+            assertThat(cluster.onAllNodes("quorate_sql_job_tasks_total")).isPositive();
+        }
+    }
+
     private static PostgresConnection connect(Database database, long seed) throws IOException {
         Chance random = new Chance(seed, 0);
         PostgresConnection connection = database.connect();
