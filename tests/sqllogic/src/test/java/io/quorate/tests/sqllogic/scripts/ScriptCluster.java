@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -40,6 +41,13 @@ final class ScriptCluster implements AutoCloseable {
     /// The splits, counted on each replica, after which a cluster is replaced. The regions of dropped
     /// tables merge only after garbage collection, and slow the cluster down until then.
     private static final int SPLITS_MAX = 1_500;
+
+    /// The gauges that must return to 0 after a script.
+    private static final List<String> IDLE_GAUGES =
+            List.of(
+                    "quorate_sql_sessions_open",
+                    "quorate_sql_temporary_files",
+                    "quorate_sql_query_memory_bytes");
 
     /// Returns the statements that remove the databases and roles of a script.
     private static final String CLEANING =
@@ -139,9 +147,7 @@ final class ScriptCluster implements AutoCloseable {
                 execute(admin, script.createDatabase());
             }
             List<String> answers = answers(script, current);
-            awaitZero(cluster, "quorate_sql_sessions_open");
-            awaitZero(cluster, "quorate_sql_temporary_files");
-            awaitZero(cluster, "quorate_sql_query_memory_bytes");
+            IDLE_GAUGES.forEach(gauge -> awaitZero(cluster, gauge));
             if (topology == Topology.of(script)) {
                 // This check is costly, and does not depend on the topology.
                 current.catalog().verify();
@@ -162,8 +168,13 @@ final class ScriptCluster implements AutoCloseable {
         InProcessCluster cluster =
                 topology.start(Files.createTempDirectory(directory, topology.toString()));
         cluster.nodes().forEach(node -> AutomaticAnalyze.stop(node.monitor().sql()));
+        List<String> sharedState = clean(cluster);
+        assertThat(Objects.requireNonNull(cluster.metrics().get(cluster.gateway().id())).snapshot())
+                .as("the metrics whose absence would pass for 0")
+                .containsKeys(Topology.PLANS)
+                .containsKeys(IDLE_GAUGES.toArray(String[]::new));
         return new Running(
-                cluster, new StoredCatalogCheck(cluster.gateway().monitor().sql()), clean(cluster));
+                cluster, new StoredCatalogCheck(cluster.gateway().monitor().sql()), sharedState);
     }
 
     private List<String> answers(SessionScript script, Running current) throws IOException {

@@ -28,6 +28,8 @@ enum Topology {
     /// One node without memory for rows, so that every operator spills.
     DISK("wrote to a temporary file", 10);
 
+    static final String PLANS = "quorate_sql_plans_total";
+
     private final String path;
     private final int percentMin;
 
@@ -70,7 +72,7 @@ enum Topology {
             case LEADER -> cluster.onGateway("quorate_region_commands_total");
             case GATEWAY -> cluster.onGateway("quorate_sql_forwarded_total");
             case SPLIT -> cluster.onAllNodes("quorate_region_splits_total");
-            case CACHED -> cluster.onGateway("quorate_sql_plans_total");
+            case CACHED -> cluster.onGateway(PLANS);
             case DISK -> cluster.onGateway("quorate_sql_temporary_written_bytes");
         };
     }
