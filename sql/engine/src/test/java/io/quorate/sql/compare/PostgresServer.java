@@ -3,6 +3,7 @@ package io.quorate.sql.compare;
 import io.quorate.testing.Prerequisite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.UnixDomainSocketAddress;
@@ -45,7 +46,45 @@ public final class PostgresServer implements AutoCloseable {
     public static PostgresServer start(int major, String superuser)
             throws IOException, InterruptedException {
         Path programs = Prerequisite.postgres(major).require();
-        Path folder = Files.createTempDirectory("quorate-postgres");
+        PostgresServer server = inFolder(Files.createTempDirectory("quorate-postgres"), programs);
+        runAsOwner("cp", "-Rp", template(programs, major, superuser).data(), server.data());
+        server.control("start");
+        return server;
+    }
+
+    /// Returns a server that never starts, and whose files new servers copy. That takes a tenth of the
+    /// CPU time of `initdb`.
+    private static synchronized PostgresServer template(Path programs, int major, String superuser)
+            throws IOException, InterruptedException {
+        String name =
+                "quorate-postgres-%d-%s-%d-%d"
+                        .formatted(
+                                major,
+                                superuser,
+                                ProcessHandle.current().pid(),
+                                ManagementFactory.getRuntimeMXBean().getStartTime());
+        Path folder = Path.of(System.getProperty("java.io.tmpdir"), name);
+        PostgresServer template = inFolder(Files.createDirectories(folder), programs);
+        if (!Files.exists(Path.of(template.data()))) {
+            Runtime.getRuntime().addShutdownHook(new Thread(template::deleteFolder));
+            template.run(
+                    "initdb",
+                    "-D",
+                    template.data(),
+                    "-U",
+                    superuser,
+                    "-A",
+                    "trust",
+                    "-E",
+                    "UTF8",
+                    "--lc-collate=C",
+                    "--lc-ctype=C.UTF-8",
+                    "-N");
+        }
+        return template;
+    }
+
+    private static PostgresServer inFolder(Path folder, Path programs) throws IOException {
         if (isRoot()) {
             Files.setOwner(
                     folder,
@@ -53,23 +92,7 @@ public final class PostgresServer implements AutoCloseable {
                             .getUserPrincipalLookupService()
                             .lookupPrincipalByName("nobody"));
         }
-        PostgresServer server = new PostgresServer(folder, programs);
-        String data = server.data();
-        server.run(
-                "initdb",
-                "-D",
-                data,
-                "-U",
-                superuser,
-                "-A",
-                "trust",
-                "-E",
-                "UTF8",
-                "--lc-collate=C",
-                "--lc-ctype=C.UTF-8",
-                "-N");
-        server.control("start");
-        return server;
+        return new PostgresServer(folder, programs);
     }
 
     /// Restarts the server as after a crash, and returns the port on which it then also takes TCP connections on loopback.
@@ -139,13 +162,18 @@ public final class PostgresServer implements AutoCloseable {
         return System.getProperty("user.name").equals("root");
     }
 
-    /// PostgreSQL refuses to run as root.
     private void run(String program, String... arguments) throws IOException, InterruptedException {
+        runAsOwner(programs.resolve(program).toString(), arguments);
+    }
+
+    /// Runs a program as the owner of the servers' folders. PostgreSQL refuses to run as root.
+    private static void runAsOwner(String program, String... arguments)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         if (isRoot()) {
             command.addAll(List.of("runuser", "-u", "nobody", "--"));
         }
-        command.add(programs.resolve(program).toString());
+        command.add(program);
         command.addAll(List.of(arguments));
         Process process =
                 new ProcessBuilder(command)
@@ -162,15 +190,21 @@ public final class PostgresServer implements AutoCloseable {
     public void close() {
         try {
             run("pg_ctl", "-D", data(), "-w", "-m", "immediate", "stop");
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            deleteFolder();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void deleteFolder() {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }
