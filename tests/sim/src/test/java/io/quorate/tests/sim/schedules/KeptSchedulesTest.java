@@ -70,6 +70,7 @@ class KeptSchedulesTest {
                 lines.stream()
                         .filter(line -> line.startsWith(OPEN))
                         .map(line -> line.substring(OPEN.length()))
+                        .filter(reason -> !reason.isBlank())
                         .findFirst();
         ScheduleScript script =
                 ScheduleScript.parse(
