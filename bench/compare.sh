@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Compares two builds of Quorate by counted work, CPU time and elapsed time. A second copy of the baseline is the
-# control. Prints Markdown, with progress on stderr. It takes about ten minutes, after the builds.
+# control. Prints Markdown, with progress on stderr. It takes about eleven minutes, after the builds.
 #
 #   bench/compare.sh BASELINE [CANDIDATE]
 #
@@ -8,15 +8,15 @@
 # checkout. The candidate is this checkout by default.
 #
 #   KINDS="hot_row short"   workloads or their groups, by default all. The groups are `short` (the files in
-#                           bench/compare/short), `statements` (orm_reads and orm_writes) and `work` (the files in
+#                           bench/compare/short), `statements` (an application's reads and writes) and `work` (the files in
 #                           bench/application/work)
-#   RUN_SECONDS             for loading, warming up and measuring; by default 30, and 90 a workload, at most 510
+#   RUN_SECONDS             for loading, warming up and measuring; by default 30, and 90 a workload, at most 570
 #   DELAY_MS=0              adds this to each round trip between nodes; elapsed time then decides instead of CPU time
 #   SEED=1                  of the statements and of the order of the sides
 #   QUORATE_HEAP=1g         of each of the nine nodes
 #   QUORATE_JAVA_OPTS       by default -XX:TieredStopAtLevel=1, since the optimizing compiler would outlast the run
 #
-# The exit status is 0 for a usable comparison, whichever build is faster, and 3 if the control differs anywhere. It is
+# The exit status is 0 for a usable comparison, whichever build is faster, and 3 if the control differs in a group. It is
 # 1 if a build or a statement fails or the sides answer differently, and 2 for a wrong argument.
 #
 # Needs Linux, 14 GB of memory, psql, python3, a JDK 25, and git and Maven to build.

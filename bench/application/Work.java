@@ -31,7 +31,7 @@ final class Work {
     public static void main(String[] arguments)
             throws IOException, SQLException, InterruptedException {
         try {
-            new Work(WorkKind.read(Path.of(arguments[1]), Settings.words("KINDS")))
+            new Work(WorkKind.read(Path.of(arguments[1]), Settings.words("KINDS"), 1))
                     .run(arguments[0]);
         } catch (IllegalArgumentException | IllegalStateException e) {
             System.err.println("application.sh: " + e.getMessage());

@@ -12,13 +12,15 @@ import java.util.stream.Stream;
 ///   may follow: `apart` leaves the kind out of the mean, `prepared` sends parameters instead of literals, and
 ///   `pipeline` sends the statements of a repeat together.
 /// - `-- check`: statements that return the final contents.
+///
+/// A number after a tilde, such as `~5000`, is a size, which the comparison of builds divides.
 record WorkKind(
         String name, Workload workload, List<String> prepare, Section run, List<String> check) {
     /// The statements of one run.
     record Run(List<Sql> prepare, List<List<Sql>> repeats) {}
 
     /// Reads the kinds with these names, or all if there are no names.
-    static List<WorkKind> read(Path folder, List<String> names) throws IOException {
+    static List<WorkKind> read(Path folder, List<String> names, int shrink) throws IOException {
         List<String> all;
         try (Stream<Path> files = Files.list(folder)) {
             all =
@@ -33,7 +35,7 @@ record WorkKind(
             if (!all.contains(name)) {
                 throw new IllegalArgumentException("KINDS takes " + all + ", not " + name);
             }
-            kinds.add(parse(name, folder.resolve(name + ".sql")));
+            kinds.add(parse(name, folder.resolve(name + ".sql"), shrink));
         }
         return kinds;
     }
@@ -75,7 +77,7 @@ record WorkKind(
                         .toList());
     }
 
-    private static WorkKind parse(String name, Path file) throws IOException {
+    private static WorkKind parse(String name, Path file, int shrink) throws IOException {
         Workload workload = Workload.empty();
         workload.setup().add("DROP SCHEMA IF EXISTS work_" + name + " CASCADE");
         workload.setup().add("CREATE SCHEMA work_" + name);
@@ -83,7 +85,8 @@ record WorkKind(
         List<String> prepare = List.of();
         List<String> check = List.of();
         Section run = null;
-        for (Section section : Section.read(file, "setup\n|rows |prepare\n|run \\d+ \\d|check\n")) {
+        for (Section written : Section.read(file, "setup\n|rows |prepare\n|run \\d+ \\d|check\n")) {
+            Section section = written.withSizes(shrink);
             switch (section.type()) {
                 case "prepare" -> prepare = section.statements();
                 case "run" -> run = section;

@@ -29,8 +29,10 @@ final class Comparison {
     private static final Duration TURN = Duration.ofSeconds(1);
     private static final Duration IDLE_SAMPLE = Duration.ofSeconds(2);
 
-    /// A workload's first pairs also read the counters. Every workload gets that many, however long it takes.
-    private static final int COUNTED_PAIRS = 3;
+    private static final int COUNTED_RUNS = 2;
+
+    /// Every workload gets this many pairs, however long it takes.
+    private static final int PAIRS_MIN = 3;
 
     /// A workload leaves its time to the others once it has this many pairs, and ranges within the margin.
     private static final int ENOUGH_PAIRS = 40;
@@ -38,7 +40,7 @@ final class Comparison {
     private static final double ENOUGH_MARGIN = 0.02;
 
     /// From this many repeats on, the last entry is too small a part of a run to wait for its apply on the followers.
-    private static final int MANY_REPEATS = 30;
+    private static final int MANY_REPEATS = 5;
 
     /// Shortens the text of a failed statement, which may have thousands of values.
     private static final int MESSAGE_LENGTH_MAX = 500;
@@ -63,7 +65,7 @@ final class Comparison {
     private final List<Task> tasks = Task.select(Settings.words("KINDS"), threads);
     private final Duration limit =
             Duration.ofSeconds(
-                    Settings.number("RUN_SECONDS", Math.min(510, 30 + 90 * tasks.size()), 1));
+                    Settings.number("RUN_SECONDS", Math.min(570, 30 + 90 * tasks.size()), 1));
     private final int delayMillis = Settings.number("DELAY_MS", 0, 0);
     private final Pair.Measure deciding =
             delayMillis == 0 ? Pair.Measure.CPU : Pair.Measure.ELAPSED;
@@ -73,6 +75,7 @@ final class Comparison {
     private final Map<Side, Map<Side.Counter, Double>> idleCountsPerNano =
             new ConcurrentHashMap<>();
     private final Map<Task, List<Pair>> pairs = new LinkedHashMap<>();
+    private final Map<Task, Map<Side, Map<Side.Counter, Double>>> counts = new HashMap<>();
     private final List<String> failures = new ArrayList<>();
 
     private Comparison() throws IOException {
@@ -94,9 +97,11 @@ final class Comparison {
         for (String name : List.of("baseline", "control", "candidate")) {
             sides.add(new Side(name, addresses[sides.size()]));
         }
+        awaitPlacement();
         load();
-        warmUp();
         sampleIdleCounts();
+        progress("Warming up and counting");
+        forEach(tasks, this::warmUpAndCount);
         measure();
         progress("Checking the tables");
         forEach(
@@ -106,7 +111,7 @@ final class Comparison {
                     compareAnswers(task);
                 });
         boolean isUsable =
-                !pairs.isEmpty() && new ComparisonReport(pairs, sides).print(deciding, delayMillis);
+                !pairs.isEmpty() && new ComparisonReport(pairs, counts, sides).print(deciding, delayMillis);
         failures.forEach(failure -> System.out.printf("%n**Error:** %s%n", failure));
         return !failures.isEmpty() ? 1 : isUsable ? 0 : 3;
     }
@@ -130,7 +135,6 @@ final class Comparison {
 
     private void load() throws IOException, SQLException, InterruptedException {
         progress("Loading");
-        awaitPlacement();
         Set<Workload> loaded = new HashSet<>();
         forEach(
                 tasks,
@@ -152,21 +156,44 @@ final class Comparison {
         }
     }
 
-    /// Runs the sides at once, for a tenth of the whole time and at least one round.
-    private void warmUp() throws IOException, SQLException, InterruptedException {
-        progress("Warming up");
-        long start = System.nanoTime();
-        do {
-            forEach(tasks, this::warmUp);
-        } while (!pairs.isEmpty() && isWithin(start, limit.dividedBy(10)));
-    }
-
-    private void warmUp(Task task) throws InterruptedException {
+    /// Runs the sides at once, since counts depend little on speed. Cold caches and background work only add to a
+    /// count, so the lowest of the runs is kept.
+    private void warmUpAndCount(Task task) throws InterruptedException {
+        int repeats = task.repeats(true);
         long start = System.nanoTime();
         do {
             long seed = random.nextLong();
-            onAllSides(task.name(), side -> task.prepare(side, seed).time());
-        } while (isWithin(start, TURN.dividedBy(2)));
+            onAllSides(task.name(), side -> task.prepare(side, seed, repeats).time());
+        } while (isWithin(start, limit.dividedBy(20L * tasks.size())));
+        Map<Side, Map<Side.Counter, Double>> lowest = new HashMap<>();
+        sides.forEach(side -> lowest.put(side, new EnumMap<>(Side.Counter.class)));
+        for (int run = 0; run < COUNTED_RUNS; run++) {
+            long seed = random.nextLong();
+            onAllSides(
+                    task.name(),
+                    side ->
+                            count(side, task.prepare(side, seed, repeats))
+                                    .forEach((counter, count) ->
+                                            lowest.get(side)
+                                                    .merge(counter, count / repeats, Math::min)));
+        }
+        counts.put(task, lowest);
+    }
+
+    /// Returns what a run counts, less what an idle cluster counts in the same time.
+    private Map<Side.Counter, Double> count(Side side, Task.Run run)
+            throws IOException, SQLException, InterruptedException {
+        long start = System.nanoTime();
+        Map<Side.Counter, Double> before = side.counters();
+        run.time();
+        side.settleFollowers();
+        long nanos = System.nanoTime() - start;
+        Map<Side.Counter, Double> counted = side.counters();
+        counted.replaceAll((counter, after) -> {
+            double idle = idleCountsPerNano.get(side).getOrDefault(counter, 0.0) * nanos;
+            return Math.max(0, after - before.getOrDefault(counter, 0.0) - idle);
+        });
+        return counted;
     }
 
     private void sampleIdleCounts() throws IOException, InterruptedException {
@@ -182,15 +209,16 @@ final class Comparison {
                     Map<Side.Counter, Double> before = side.counters();
                     Thread.sleep(IDLE_SAMPLE);
                     long nanos = System.nanoTime() - start;
-                    Map<Side.Counter, Double> counts = side.counters();
-                    counts.replaceAll((counter, after) ->
+                    Map<Side.Counter, Double> rates = side.counters();
+                    rates.replaceAll((counter, after) ->
                             (after - before.getOrDefault(counter, 0.0)) / nanos);
-                    idleCountsPerNano.put(side, counts);
+                    idleCountsPerNano.put(side, rates);
                 });
     }
 
     private void measure() throws IOException, SQLException, InterruptedException {
         List<Task> open = new ArrayList<>(pairs.keySet());
+        awaitPlacement();
         for (int round = 1; !open.isEmpty(); round++) {
             progress("Round " + round + ", of " + open.size() + " workloads");
             Collections.shuffle(open, random);
@@ -207,7 +235,7 @@ final class Comparison {
 
     private boolean needsPairs(Task task) {
         List<Pair> measured = pairs.get(task);
-        return measured.size() < COUNTED_PAIRS
+        return measured.size() < PAIRS_MIN
                 || (isWithin(startNanos, limit) && !isPrecise(measured));
     }
 
@@ -218,14 +246,13 @@ final class Comparison {
     }
 
     private void takeTurn(Task task) throws IOException, SQLException, InterruptedException {
-        awaitPlacement();
         for (Side side : sides) {
             side.clock.findThreads();
         }
         List<Pair> turn = new ArrayList<>();
         long start = System.nanoTime();
         do {
-            turn.add(runPair(task, pairs.get(task).size() + turn.size() < COUNTED_PAIRS));
+            turn.add(runPair(task));
         } while (isWithin(start, TURN));
         for (Side side : sides) {
             if (!side.isPlaced()) {
@@ -235,27 +262,25 @@ final class Comparison {
                                 + ": a leader of the "
                                 + side.name
                                 + " has moved");
+                awaitPlacement();
                 return;
             }
         }
         pairs.get(task).addAll(turn);
     }
 
-    private Pair runPair(Task task, boolean isCounted) throws IOException, InterruptedException {
+    private Pair runPair(Task task) throws IOException, InterruptedException {
         long seed = random.nextLong();
+        int repeats = task.repeats(false);
         // Preparing all sides first keeps the measured runs close together.
         Map<Side, Task.Run> runs = new ConcurrentHashMap<>();
-        onAllSides(task.name(), side -> runs.put(side, task.prepare(side, seed)));
+        onAllSides(task.name(), side -> runs.put(side, task.prepare(side, seed, repeats)));
         List<Side> order = new ArrayList<>(sides);
         Collections.shuffle(order, random);
         Map<Side, Pair.Cost> costs = new HashMap<>();
         for (Side side : order) {
             try {
-                costs.put(
-                        side,
-                        isCounted
-                                ? countAndTime(task, side, runs.get(side))
-                                : time(task, side, runs.get(side)));
+                costs.put(side, time(side, runs.get(side), repeats));
             } catch (SQLException e) {
                 throw failure(task.name(), side, e);
             }
@@ -266,29 +291,12 @@ final class Comparison {
         return new Pair(costs.get(sides.get(0)), costs.get(sides.get(1)), costs.get(sides.get(2)));
     }
 
-    private static Pair.Cost time(Task task, Side side, Task.Run run)
+    private static Pair.Cost time(Side side, Task.Run run, int repeats)
             throws IOException, SQLException, InterruptedException {
         long before = side.clock.nanos();
         long elapsed = run.time();
-        long after = task.repeats() < MANY_REPEATS ? side.settleFollowers() : side.settle();
-        return new Pair.Cost(after - before, elapsed, Map.of());
-    }
-
-    private Pair.Cost countAndTime(Task task, Side side, Task.Run run)
-            throws IOException, SQLException, InterruptedException {
-        long start = System.nanoTime();
-        Map<Side.Counter, Double> before = side.counters();
-        side.settle();
-        Pair.Cost cost = time(task, side, run);
-        long nanos = System.nanoTime() - start;
-        Map<Side.Counter, Double> counts = new EnumMap<>(Side.Counter.class);
-        side.counters()
-                .forEach((counter, after) -> {
-                    double idle = idleCountsPerNano.get(side).getOrDefault(counter, 0.0) * nanos;
-                    counts.put(
-                            counter, Math.max(0, after - before.getOrDefault(counter, 0.0) - idle));
-                });
-        return new Pair.Cost(cost.cpuNanos(), cost.elapsedNanos(), counts);
+        long after = repeats < MANY_REPEATS ? side.settleFollowers() : side.settle();
+        return new Pair.Cost((after - before) / repeats, elapsed / repeats);
     }
 
     private void compareAnswers(Task task) {

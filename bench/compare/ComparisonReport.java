@@ -4,13 +4,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Function;
 
 /// Prints the results of a [Comparison] as Markdown.
-record ComparisonReport(Map<Task, List<Pair>> pairs, List<Side> sides) {
+///
+/// @param sides the baseline, the control and the candidate
+record ComparisonReport(
+        Map<Task, List<Pair>> pairs,
+        Map<Task, Map<Side, Map<Side.Counter, Double>>> counts,
+        List<Side> sides) {
     private static final String MISSING = "no metric";
 
-    /// Returns whether the control agrees with the baseline everywhere, by the deciding measure.
+    /// Returns whether the control agrees with the baseline in every group, by the deciding measure.
     boolean print(Pair.Measure deciding, int delayMillis) throws IOException {
         System.out.printf(
                 "%nA ratio above 1 means that the candidate takes longer. Ranges are 95 %% confidence intervals."
@@ -31,7 +35,7 @@ record ComparisonReport(Map<Task, List<Pair>> pairs, List<Side> sides) {
         }
         if (unusable.isEmpty()) {
             System.out.printf(
-                    "%s decides. The control is within 5 %% of the baseline everywhere.%n",
+                    "%s decides. The control is within 5 %% of the baseline in every group.%n",
                     deciding.title);
         } else {
             System.out.printf(
@@ -52,24 +56,20 @@ record ComparisonReport(Map<Task, List<Pair>> pairs, List<Side> sides) {
                             .map(counter ->
                                     "%s (%s) → %s"
                                             .formatted(
-                                                    count(task, counter, Pair::baseline),
-                                                    count(task, counter, Pair::control),
-                                                    count(task, counter, Pair::candidate)))
+                                                    count(task, counter, sides.get(0)),
+                                                    count(task, counter, sides.get(1)),
+                                                    count(task, counter, sides.get(2))))
                             .toList());
         }
     }
 
-    private String count(Task task, Side.Counter counter, Function<Pair, Pair.Cost> side) {
-        double[] counts =
-                pairs.get(task).stream()
-                        .map(pair -> side.apply(pair).counts())
-                        .filter(each -> each.containsKey(counter))
-                        .mapToDouble(each -> each.get(counter) / task.repeats())
-                        .toArray();
-        return counts.length == 0 ? MISSING : number(Report.median(Arrays.stream(counts)));
+    private String count(Task task, Side.Counter counter, Side side) {
+        Double count = counts.get(task).get(side).get(counter);
+        return count == null ? MISSING : number(count);
     }
 
-    /// Returns the names of the workloads and groups that are unusable.
+    /// Returns the names of the workloads in the groups that are unusable. A single workload has few pairs when many
+    /// are selected, so its control differs by chance, and that spoils only its own row.
     private List<String> printTimes(Pair.Measure measure) {
         head(
                 measure.title,
@@ -84,17 +84,10 @@ record ComparisonReport(Map<Task, List<Pair>> pairs, List<Side> sides) {
                                 pairs.get(task).stream()
                                         .map(Pair::baseline)
                                         .mapToDouble(measure::of));
-                if (!printRow(
-                        task.name(),
-                        number(nanos / 1e6 / task.repeats()),
-                        measure,
-                        List.of(task))) {
-                    unusable.add(task.name());
-                }
+                printRow(task.name(), number(nanos / 1e6), measure, List.of(task));
             }
-            if (tasks.size() > 1
-                    && !printRow("**" + group + ", geometric mean**", "", measure, tasks)) {
-                unusable.add(group);
+            if (!printRow("**" + group + ", geometric mean**", "", measure, tasks)) {
+                tasks.forEach(task -> unusable.add(task.name()));
             }
         }
         return unusable;

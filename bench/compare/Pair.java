@@ -1,11 +1,9 @@
 import java.util.List;
-import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/// The cost of the same run on the baseline and on the candidate, and on the control beside them.
+/// The cost of one repeat in the same run on the baseline and on the candidate, and on the control beside them.
 record Pair(Cost baseline, Cost control, Cost candidate) {
-    /// @param counts empty if the counters were not read
-    record Cost(long cpuNanos, long elapsedNanos, Map<Side.Counter, Double> counts) {}
+    record Cost(long cpuNanos, long elapsedNanos) {}
 
     enum Measure {
         CPU("CPU time", Cost::cpuNanos),

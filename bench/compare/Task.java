@@ -3,6 +3,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -19,14 +20,17 @@ interface Task {
 
     String group();
 
-    /// Returns how often a run repeats the workload's statements.
-    int repeats();
+    /// Returns how often a run repeats the workload's statements. The machine's speed varies as much between two long
+    /// runs as between two short ones, so timed runs are short and many. Counted runs are longer, so that the
+    /// cluster's background work is a small part of their counts.
+    int repeats(boolean isCounted);
 
     /// Returns the tables to load, which workloads may share.
     Workload data();
 
     /// Executes what precedes a run and is not measured.
-    Run prepare(Side side, long seed) throws IOException, SQLException, InterruptedException;
+    Run prepare(Side side, long seed, int repeats)
+            throws IOException, SQLException, InterruptedException;
 
     /// Tells whether the answers must agree after each run. Concurrent clients may leave other rows for later.
     boolean hasOneClient();
@@ -39,14 +43,15 @@ interface Task {
     /// Returns the workloads with these names or in these groups, or all if there are no names.
     static List<Task> select(List<String> names, Executor threads) throws IOException {
         List<Task> all = new ArrayList<>();
-        for (WorkKind kind : WorkKind.read(Path.of("bench/compare/short"), List.of())) {
+        for (WorkKind kind : WorkKind.read(Path.of("bench/compare/short"), List.of(), 1)) {
             all.add(new OfFile(kind, "short", kind.repeats(), threads));
         }
         Workload application = Workload.read(Path.of("bench/application"), Statements.SHRINK);
-        all.add(new Statements(application, false));
-        all.add(new Statements(application, true));
-        for (WorkKind kind : WorkKind.read(Path.of("bench/application/work"), List.of())) {
-            // Short runs, so that the machine's speed changes little within a pair.
+        for (Client.Mode mode : Client.Mode.values()) {
+            all.add(new Statements(application, false, mode));
+            all.add(new Statements(application, true, mode));
+        }
+        for (WorkKind kind : WorkKind.read(Path.of("bench/application/work"), List.of(), 5)) {
             all.add(new OfFile(kind, "work", Math.ceilDiv(kind.repeats(), 5), threads));
         }
         List<String> known =
@@ -71,14 +76,14 @@ interface Task {
     final class OfFile implements Task {
         private final WorkKind kind;
         private final String group;
-        private final int repeats;
+        private final int countedRepeats;
         private final Executor threads;
         private final Map<Side, WorkRunner> runners = new ConcurrentHashMap<>();
 
-        OfFile(WorkKind kind, String group, int repeats, Executor threads) {
+        OfFile(WorkKind kind, String group, int countedRepeats, Executor threads) {
             this.kind = kind;
             this.group = group;
-            this.repeats = repeats;
+            this.countedRepeats = countedRepeats;
             this.threads = threads;
         }
 
@@ -93,8 +98,12 @@ interface Task {
         }
 
         @Override
-        public int repeats() {
-            return repeats;
+        public int repeats(boolean isCounted) {
+            return isCounted
+                    ? countedRepeats
+                    : Math.min(
+                            countedRepeats,
+                            Math.max(kind.clients(), Math.ceilDiv(countedRepeats, 4)));
         }
 
         @Override
@@ -103,7 +112,7 @@ interface Task {
         }
 
         @Override
-        public Run prepare(Side side, long seed)
+        public Run prepare(Side side, long seed, int repeats)
                 throws IOException, SQLException, InterruptedException {
             WorkRunner runner =
                     runners.computeIfAbsent(side, _ -> new WorkRunner(kind, side.server, threads));
@@ -132,23 +141,25 @@ interface Task {
         }
     }
 
-    /// Runs each of an application's reads, or each of its writes, once in each mode. The statements take turns
+    /// Runs each of an application's reads, or each of its writes, once in one mode. The statements take turns
     /// among the nodes.
     final class Statements implements Task {
-        static final int SHRINK = 5;
+        static final int SHRINK = 10;
 
         private final Workload workload;
         private final boolean writes;
+        private final Client.Mode mode;
         private final Map<Side, Client.Outcome> outcomes = new ConcurrentHashMap<>();
 
-        Statements(Workload workload, boolean writes) {
+        Statements(Workload workload, boolean writes, Client.Mode mode) {
+            this.mode = mode;
             this.workload = workload;
             this.writes = writes;
         }
 
         @Override
         public String name() {
-            return writes ? "orm_writes" : "orm_reads";
+            return (writes ? "writes_" : "reads_") + mode.name().toLowerCase(Locale.ROOT);
         }
 
         @Override
@@ -157,7 +168,7 @@ interface Task {
         }
 
         @Override
-        public int repeats() {
+        public int repeats(boolean isCounted) {
             return 1;
         }
 
@@ -167,10 +178,10 @@ interface Task {
         }
 
         @Override
-        public Run prepare(Side side, long seed) throws SQLException {
+        public Run prepare(Side side, long seed, int repeats) throws SQLException {
             var generator = new Generator(workload, seed);
             List<Map.Entry<Client, List<Sql>>> steps = new ArrayList<>();
-            for (Client.Mode mode : Client.Mode.values()) {
+            for (int repeat = 0; repeat < repeats; repeat++) {
                 for (Workload.Kind kind : workload.kinds()) {
                     if (kind.writes() == writes) {
                         // Forwarding may leave gaps in a sequence, so generated keys are returned

@@ -7,14 +7,14 @@ CREATE TABLE old_event_1 PARTITION OF old_event FOR VALUES FROM ('2025-01-01') T
 CREATE TABLE old_event_2 PARTITION OF old_event FOR VALUES FROM ('2025-05-01') TO ('2025-09-01');
 CREATE TABLE old_event_3 PARTITION OF old_event FOR VALUES FROM ('2025-09-01') TO ('2026-01-01');
 
--- rows event 4000
+-- rows event ~4000
 ${row} ${pick false} ${json 150 400} ${int 0 500000 | time}
 
 -- prepare
-INSERT INTO event SELECT id + ${random | div 2 | as base}, true, payload, happened_at FROM event WHERE id <= 1000;
+INSERT INTO event SELECT id + ${random | div 2 | as base}, true, payload, happened_at FROM event WHERE id <= ~1000;
 
 -- run 1 1
-WITH moved AS (DELETE FROM event WHERE id BETWEEN ${base} AND ${base | plus 1000} AND is_processed RETURNING *)
+WITH moved AS (DELETE FROM event WHERE id BETWEEN ${base} AND ${base | plus ~1000} AND is_processed RETURNING *)
 INSERT INTO old_event SELECT * FROM moved;
 
 -- check

@@ -12,11 +12,11 @@ CREATE FUNCTION log_change() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
 END $$;
 CREATE TRIGGER log_change AFTER UPDATE ON article FOR EACH ROW EXECUTE FUNCTION log_change();
 
--- rows article 10000
+-- rows article ~10000
 ${row} ${text 20 60} ${text 250 600} ${money}
 
 -- run 1 1
-UPDATE article SET price = price + ${money} WHERE id BETWEEN ${int 1 5000 | as first} AND ${first | plus 4999};
+UPDATE article SET price = price + ${money} WHERE id BETWEEN ${int 1 ~5000 | as first} AND ${first | plus ~4999};
 
 -- check
 SELECT * FROM article;

@@ -8,7 +8,7 @@ CREATE TABLE invoice (
 
 -- rows customer 500
 ${row} ${text 10 40} ${text 60 200}
--- rows invoice 8000
+-- rows invoice ~8000
 ${row} ${skewed customer} ${money} ${text 250 600} ${row | time}
 
 -- prepare
@@ -18,9 +18,9 @@ UPDATE invoice SET total = ${money} WHERE id = ${any invoice};
 BEGIN;
 DECLARE export NO SCROLL CURSOR FOR
 SELECT invoice.*, customer.name, customer.address FROM invoice JOIN customer ON customer.id = invoice.customer_id
-WHERE invoice.id BETWEEN ${int 1 6000 | as first} AND ${first | plus 1999} ORDER BY invoice.id;
-FETCH 200 FROM export; FETCH 200 FROM export; FETCH 200 FROM export; FETCH 200 FROM export; FETCH 200 FROM export;
-FETCH 200 FROM export; FETCH 200 FROM export; FETCH 200 FROM export; FETCH 200 FROM export; FETCH 200 FROM export;
+WHERE invoice.id BETWEEN ${int 1 ~6000 | as first} AND ${first | plus ~1999} ORDER BY invoice.id;
+FETCH ~200 FROM export; FETCH ~200 FROM export; FETCH ~200 FROM export; FETCH ~200 FROM export; FETCH ~200 FROM export;
+FETCH ~200 FROM export; FETCH ~200 FROM export; FETCH ~200 FROM export; FETCH ~200 FROM export; FETCH ~200 FROM export;
 COMMIT;
 
 -- check

@@ -4,7 +4,7 @@
 CREATE TABLE folder (id bigint PRIMARY KEY, parent_id bigint NOT NULL, name text NOT NULL, bytes bigint NOT NULL, details jsonb NOT NULL);
 CREATE INDEX ON folder (parent_id);
 
--- rows folder 4000
+-- rows folder ~4000
 ${row} ${row | plus 2 | div 4} ${text 10 40} ${int 0 1000000} ${json 150 400}
 
 -- prepare

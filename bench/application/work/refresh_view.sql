@@ -7,7 +7,7 @@ CREATE MATERIALIZED VIEW shop_total AS
 SELECT shop_id, count(*) AS sales, sum(amount) AS amount, max(sold_at) AS last_sale FROM sale GROUP BY shop_id;
 CREATE UNIQUE INDEX ON shop_total (shop_id);
 
--- rows sale 10000
+-- rows sale ~10000
 ${row} ${int 1 500} ${money} ${json 150 400} ${row | time}
 
 -- prepare
