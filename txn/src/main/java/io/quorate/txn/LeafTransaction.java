@@ -100,6 +100,11 @@ final class LeafTransaction implements LeafTransactions.Leaf {
     }
 
     @Override
+    public void setWaitCheck(Runnable check) {
+        parts.locks().table().setWaitCheck(check);
+    }
+
+    @Override
     public void checkpoint() {
         checkpoint = mark();
     }

@@ -222,9 +222,19 @@ final class PercolatorTransaction implements InternalTransaction {
 
     @Override
     public void rollbackTo(int savepoint) {
+        rollBack(savepoints.get(savepoint), savepoint + 1);
+    }
+
+    @Override
+    public Runnable rollbackPoint() {
+        Savepoint now = new Savepoint(buffer.mark(), locks.mark());
+        int earlier = savepoints.size();
+        return () -> rollBack(now, earlier);
+    }
+
+    private void rollBack(Savepoint target, int savepointsKept) {
         lifetime.checkRunning();
-        Savepoint target = savepoints.get(savepoint);
-        savepoints.subList(savepoint + 1, savepoints.size()).clear();
+        keepSavepoints(savepointsKept);
         buffer.rollbackTo(target.writes());
         statement().noteRollback();
         locks.rollbackTo(target.locks(), startedAt(), validation::countUnlocked);

@@ -168,6 +168,12 @@ public class AdaptedTransaction
         return false;
     }
 
+    @Override
+    public Runnable rollbackPoint() {
+        int savepoint = savepoint();
+        return () -> rollbackTo(savepoint);
+    }
+
     /// Savepoints stay until the transaction ends, so they need no count.
     @Override
     public int savepointCount() {

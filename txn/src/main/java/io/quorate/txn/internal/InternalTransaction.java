@@ -46,6 +46,9 @@ public interface InternalTransaction {
 
     void rollbackTo(int savepoint);
 
+    /// Marks the writes and locks so far. The result acts as [#rollbackTo], but the mark is no savepoint, so it needs no release.
+    Runnable rollbackPoint();
+
     /// For [#keepSavepoints].
     int savepointCount();
 

@@ -90,6 +90,10 @@ public interface LeafTransactions {
         /// About how large its delta is.
         long bytes();
 
+        /// Sets a check that runs, on any thread, each time before a wait for a row is reported to the deadlock detector. It may end the
+        /// wait by throwing.
+        void setWaitCheck(Runnable check);
+
         /// The statements so far have succeeded.
         void checkpoint();
 

@@ -112,7 +112,7 @@ final class DeadlockDetector {
                         (edge, to) ->
                                 !(edge.blocker() instanceof Blocker.Queued)
                                         && OLDEST_FIRST.compare(to, wait) <= 0);
-        if (isConfirmed(cycle)) {
+        if (isConfirmed(cycle) && haveHoldersConfirmed(cycle)) {
             remove(waiter);
             return new Verdict.Deadlock(cycle.stream().map(edge -> edge.from().waiter).toList());
         }
@@ -226,8 +226,23 @@ final class DeadlockDetector {
         };
     }
 
+    /// Whether each session that holds a table or advisory lock of the cycle has registered since the cycle closed. A forwarded routine
+    /// may stop waiting instead, and release a table that it has not used yet.
+    private boolean haveHoldersConfirmed(List<Edge> cycle) {
+        long closed = closingOf(cycle);
+        return cycle.stream()
+                .filter(edge -> edge.blocker() instanceof Blocker.Holder)
+                .map(edge -> Check.present(waitOf(edge.blocker()), "a cycle's members wait"))
+                .allMatch(holder -> holder.refreshed >= closed);
+    }
+
+    /// The registration that added the cycle's last edge.
+    private static long closingOf(List<Edge> cycle) {
+        return cycle.stream().mapToLong(Edge::since).max().orElse(0);
+    }
+
     private static boolean isConfirmed(List<Edge> cycle) {
-        long closed = cycle.stream().mapToLong(Edge::since).max().orElse(0);
+        long closed = closingOf(cycle);
         return !cycle.isEmpty()
                 && cycle.stream()
                         .allMatch(edge -> !edge.mayBeStale() || edge.from().refreshed >= closed);

@@ -231,6 +231,7 @@ final class LockAcquisition {
                 }
                 int position = part.keys().indexOf(key);
                 if (position == 0) {
+                    table.checkWait();
                     wait.pauseFor(key, sharers);
                 }
                 retry(part.of(position, part.keys().size()));
@@ -449,6 +450,7 @@ final class LockAcquisition {
             retry(part.with(part.aim(), COMMIT_WAIT_MILLIS));
             return;
         }
+        table.checkWait();
         long waitMillis = wait.nextSliceMillis(lock);
         int from = part.keys().indexOf(lock.key());
         int to = from + 1;

@@ -27,6 +27,7 @@ public final class LockTable {
     private @Nullable ByteSlice primary;
     private boolean isBorrowed;
     private boolean isPartial;
+    private Runnable waitCheck = () -> {};
 
     /// The locks belong to a transaction that another object, perhaps on another node, keeps alive and ends.
     public void borrow() {
@@ -42,6 +43,15 @@ public final class LockTable {
     /// Whether the transaction may hold locks that this table lacks.
     public boolean isPartial() {
         return isPartial;
+    }
+
+    /// See [io.quorate.txn.internal.LeafTransactions.Leaf#setWaitCheck].
+    public void setWaitCheck(Runnable check) {
+        waitCheck = check;
+    }
+
+    void checkWait() {
+        waitCheck.run();
     }
 
     public boolean isBorrowed() {

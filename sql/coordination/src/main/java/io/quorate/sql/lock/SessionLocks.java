@@ -172,6 +172,18 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         return relation -> client.wasContendedSince(relation, grants);
     }
 
+    /// Whether a weak lock that a delegate lacks may be all that keeps another session from a relation. READ stands for ACCESS SHARE
+    /// too. From any thread; asks no other node.
+    public boolean lacksContended(LockTag tag, TableLockMode mode) {
+        LockClient client = cluster.client(tag.space());
+        return client.isContended(
+                        tag, mode == TableLockMode.READ ? TableLockMode.ACCESS_SHARE : mode)
+                && client.list().stream()
+                        .filter(claim -> claim.session() == processId && claim.tag().equals(tag))
+                        .noneMatch(claim ->
+                                claim.mode() == mode || client.isContended(tag, claim.mode()));
+    }
+
     // Locking.
 
     public void lock(LockTag tag, TableLockMode mode, Scope scope) {

@@ -68,6 +68,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,6 +133,7 @@ final class DelegateRun {
     private int hiddenRows;
 
     // Of a routine run.
+    private List<Lock> plannedLocks = List.of();
     private long nestedStatements;
     private NestedTables nestedTables = NestedTables.NONE;
     private List<Notification> notifications = List.of();
@@ -235,6 +237,9 @@ final class DelegateRun {
                                 ? leaves.beginLeaf(scope.seed())
                                 : leaves.beginCompleteLeaf(
                                         scope.seed(), options.lockTimeoutMillis());
+                if (routine != null) {
+                    leaf.setWaitCheck(this::yieldUnreachedTables);
+                }
                 yield leaf.transaction();
             }
             case Whole(Receipt receipt, boolean isOptimistic) -> {
@@ -341,7 +346,7 @@ final class DelegateRun {
     }
 
     private Result runPart(Call call) {
-        beginStatement(call);
+        beginStatement(call, List.of());
         StatementContext context = parts.runner().beginUtility();
         ByteSlice state;
         try (BodyRunner callers = parts.bodies().enterProcedure(context, false);
@@ -367,7 +372,7 @@ final class DelegateRun {
         List<SqlType> columns = RowBytes.typesOf(handle);
         requireTypes(columns, call.columnTypes());
         RowBytes rows = new RowBytes(columns);
-        beginStatement(call);
+        beginStatement(call, List.of());
         try (Portal portal = delegate.utilities().portal(handle, valuesOf(call, handle))) {
             portal.execute(0, row -> keep(row, rows));
         }
@@ -408,7 +413,7 @@ final class DelegateRun {
         limit(request.limitMillis() * NANOS_PER_MILLI);
         RowBytes rows = new RowBytes(columns);
         DeferredChecks.Mark earlierChecks = transactions.deferred().mark();
-        beginStatement(call);
+        beginStatement(call, plan.locks().all());
         long affectedRows;
         try (StatementResult result = parts.runner().run(statement, false, Forwarding.NONE)) {
             // A query with more rows than the client fetches has to stay open.
@@ -480,12 +485,24 @@ final class DelegateRun {
         }
     }
 
-    private void beginStatement(Call call) {
+    /// @param planned the table locks of the statement's own plan
+    private void beginStatement(Call call, List<Lock> planned) {
+        plannedLocks = planned;
         if (request.holdsAdvisoryLocks() && results.isEmpty()) {
             transactions.locks().fenceRemote();
         }
         parts.bodies().allow(allowedFor(call));
         parts.session().nestedTables().start();
+    }
+
+    /// Ends a routine run that waits for a row while another session wants a table that the run has not reached. The root has locked
+    /// that table in advance, so if that session holds the row, there would be a deadlock that PostgreSQL does not have.
+    private void yieldUnreachedTables() {
+        if (Stream.concat(
+                        plannedLocks.stream(), request.calls().getFirst().nested().locks().stream())
+                .anyMatch(lock -> transactions.locks().lacksContended(lock.tag(), lock.mode()))) {
+            throw Restart.NEEDS_GATEWAY.mark(SchemaPin.schemaChanged());
+        }
     }
 
     /// Notes what the statement has used, and returns a leaf's changes to published tables.

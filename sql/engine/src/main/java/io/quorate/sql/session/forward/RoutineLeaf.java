@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// One routine run in a leaf of the session's transaction.
 ///
 /// The root locks the tables that it expects beforehand, and the others when the reply names them. The delegate has released those by
-/// then. So a leaf that used any counts only if no session has had a strong lock on them since it began.
+/// then. So a leaf that used any counts only if no session has had a strong lock on them since it began. The delegate gives up
+/// a wait for a row if another session wants an expected table that the run has not reached.
 final class RoutineLeaf {
     private final ForwardingNode node;
     private final SessionScope session;

@@ -38,7 +38,6 @@ final class RoutineWatch {
     private final boolean hadTransaction;
     private final long keysReadBefore;
     private final int noticesBefore;
-    private final int locksBefore;
     private final List<UsageTally.Count> usageBefore;
     private final UndoLog.Mark mark;
     private final Runnable restoreSequences;
@@ -63,10 +62,9 @@ final class RoutineWatch {
         hadTransaction = open != null;
         keysReadBefore = open == null ? 0 : open.keysRead();
         noticesBefore = notices.queued();
-        locksBefore = transactions.locks().mark();
         usageBefore = session.usage().tally().take();
         session.usage().tally().addAll(usageBefore);
-        mark = transactions.undo().mark(UndoLog.Scope.ROW_RETRY);
+        mark = transactions.undo().mark(UndoLog.Scope.MOVE);
         restoreSequences = sequences.restartPoint();
         notices.holdTentatively(this::stop);
         session.nestedTables().setListener(this::beforeStatement);
@@ -118,12 +116,14 @@ final class RoutineWatch {
         }
     }
 
-    /// Undoes the statement after [Restart#NEEDS_LEADER], and returns where it should run. It keeps its locks unless it began the transaction.
+    /// Undoes the statement after [Restart#NEEDS_LEADER], and returns where it should run.
+    ///
+    /// The statement's locks are released. The next run would count them as older than its savepoints, so no exception handler could
+    /// release them, and it might wait for a row while it holds a later one.
     Home undo() {
         Check.that(isWatching, "a statement moves before it has used the session");
         if (!hadTransaction) {
             transactions.completion().abandonAlone();
-            transactions.locks().rollbackTo(locksBefore);
         }
         mark.restore();
         restoreSequences.run();

@@ -124,6 +124,11 @@ public final class ActiveTransaction {
         };
     }
 
+    /// The result undoes the writes and row locks from now on. A transaction that begins later is left to its caller to roll back.
+    Runnable rollbackPoint() {
+        return transaction == null ? () -> {} : transaction.rollbackPoint();
+    }
+
     InternalTransaction require() {
         return Check.present(transaction, "a transaction has begun");
     }

@@ -119,11 +119,12 @@ public record SessionTransaction(
 
     private void registerUndo(Settings settings) {
         Set<UndoLog.Scope> always = EnumSet.allOf(UndoLog.Scope.class);
-        Set<UndoLog.Scope> savepoint = Set.of(UndoLog.Scope.SAVEPOINT);
+        Set<UndoLog.Scope> unlocking = Set.of(UndoLog.Scope.SAVEPOINT, UndoLog.Scope.MOVE);
         undo.register(
                 Set.of(UndoLog.Scope.SAVEPOINT, UndoLog.Scope.SCHEMA_RETRY),
                 () -> starter.open().savepoint(),
                 mark -> active.require().rollbackTo(mark));
+        undo.register(Set.of(UndoLog.Scope.MOVE), active::rollbackPoint, Runnable::run);
         undo.register(Set.of(UndoLog.Scope.ROW_RETRY), active::restartPoint, Runnable::run);
         undo.register(always, deferred::mark, deferred::rollbackTo);
         undo.register(
@@ -148,9 +149,9 @@ public record SessionTransaction(
                         changes.rollbackTo(mark);
                     }
                 });
-        undo.register(savepoint, guard::markWritten, guard::restoreWritten);
-        undo.register(savepoint, locks::mark, locks::rollbackTo);
-        undo.register(savepoint, guard.readLocks()::mark, guard.readLocks()::rollbackTo);
+        undo.register(unlocking, guard::markWritten, guard::restoreWritten);
+        undo.register(unlocking, locks::mark, locks::rollbackTo);
+        undo.register(unlocking, guard.readLocks()::mark, guard.readLocks()::rollbackTo);
         undo.register(
                 Set.of(UndoLog.Scope.ROW_RETRY, UndoLog.Scope.SCHEMA_RETRY),
                 locks::statementMark,

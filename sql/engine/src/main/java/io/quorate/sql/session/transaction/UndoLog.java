@@ -22,7 +22,13 @@ public final class UndoLog {
         /// A statement on rows runs again. It keeps its locks, so that it gets further.
         ROW_RETRY,
         /// A DDL statement runs again. It keeps its table locks.
-        SCHEMA_RETRY
+        SCHEMA_RETRY,
+        /// A statement begins again on another node. This undoes all that [#ROW_RETRY] does, and releases the statement's locks.
+        MOVE;
+
+        private boolean isIn(Set<Scope> scopes) {
+            return scopes.contains(this) || (this == MOVE && scopes.contains(ROW_RETRY));
+        }
     }
 
     /// The memory that a saved state holds beyond the one saved before it.
@@ -57,7 +63,11 @@ public final class UndoLog {
     public <S> void register(
             Set<Scope> scopes, Supplier<S> save, Consumer<S> restore, Footprint<S> footprint) {
         Part<S> part = new Part<>(save, restore, footprint);
-        scopes.forEach(scope -> partsOf(scope).add(part));
+        for (Scope scope : Scope.values()) {
+            if (scope.isIn(scopes)) {
+                partsOf(scope).add(part);
+            }
+        }
     }
 
     public Mark mark(Scope scope) {

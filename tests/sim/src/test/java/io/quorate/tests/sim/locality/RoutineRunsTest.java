@@ -259,6 +259,38 @@ class RoutineRunsTest {
     }
 
     @Test
+    void aWaitingRunDoesNotHoldATableThatOnlyEarlierRunsHaveReached() {
+        String call = define("SELECT", "BEGIN " + BUMP_30 + "DELETE FROM log WHERE id = 0; END");
+        for (int run = 0; run < 3; run++) {
+            client.run(call);
+        }
+        other.run("BEGIN");
+        other.run("SELECT FROM item WHERE id = 20 FOR UPDATE");
+        client.run("BEGIN");
+        Promise<String> result = client.start(call);
+        world.runFor(Duration.ofMillis(20));
+
+        assertThat(await(other.start("LOCK log"))).isEmpty();
+        other.run("COMMIT");
+        assertThat(await(result)).isEmpty();
+        assertBumped(4);
+    }
+
+    @Test
+    void aRunGoesOnWhileAnotherSessionWaitsForATableThatItHasUsed() {
+        Promise<String> result = startBlocked(true, BUMP_30);
+        Promise<String> migration = owner.start(block("LOCK item;"));
+        world.runFor(Duration.ofSeconds(2));
+        other.run("COMMIT");
+
+        assertThat(await(result)).isEmpty();
+        assertThat(returned()).isZero();
+        client.run("COMMIT");
+        assertThat(await(migration)).isEmpty();
+        assertBumped(1);
+    }
+
+    @Test
     void aCallThatMovesAfterItsLeafCameBackDoesNotWaitForItself() {
         String call =
                 define(
@@ -331,6 +363,66 @@ class RoutineRunsTest {
         assertThat(tryLock(39)).isEqualTo("39");
         assertThat(tryLock(41)).isEqualTo("55P03");
         assertBumped(1);
+    }
+
+    /// The last routine commits, so only its first part moves.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    DO     | true  | $undone $wait
+                    CALL   | true  | $undone $wait
+                    SELECT | true  | $undone $wait
+                    CALL   | false | DELETE FROM item WHERE id = 0; PERFORM FROM item WHERE id = 40 FOR UPDATE; $undone $wait COMMIT;
+                    """)
+    void aHandlerReleasesTheLocksThatItsBlockTookBeforeAMove(
+            String kind, boolean isInBlock, String code) {
+        String undone =
+                "BEGIN FOR i IN 1..12 LOOP "
+                        + BUMP
+                        + " END LOOP; RAISE 'undo'; EXCEPTION WHEN raise_exception THEN END;";
+        String statement =
+                define(
+                        kind,
+                        "BEGIN "
+                                + code.replace("$undone", undone)
+                                        .replace(
+                                                "$wait",
+                                                "PERFORM FROM item WHERE id = 20 FOR UPDATE;")
+                                + " END");
+        other.run("BEGIN");
+        other.run("SELECT FROM item WHERE id = 20 FOR UPDATE");
+        if (isInBlock) {
+            client.run("BEGIN");
+            client.run("UPDATE item SET n = n WHERE id = 40");
+        }
+        Promise<String> result = client.start(statement);
+        world.runFor(Duration.ofSeconds(1));
+
+        assertThat(result.isDone()).isFalse();
+        assertThat(tryLock(1)).isEqualTo("1");
+        assertThat(tryLock(40)).isEqualTo("55P03");
+        other.run("COMMIT");
+        assertThat(await(result)).isEmpty();
+        assertThat(tryLock(1)).isEqualTo("1");
+        assertThat(returned()).isZero();
+        assertBumped(0);
+    }
+
+    @Test
+    void aHandlerReleasesTheTablesThatItsBlockLockedBeforeAMove() {
+        client.run("BEGIN");
+        client.run("DELETE FROM log WHERE id = 0");
+        client.run(
+                block(
+                        "BEGIN "
+                                + BUMP_30
+                                + "RAISE 'undo'; EXCEPTION WHEN raise_exception THEN END;"));
+
+        assertThat(await(owner.start(block("LOCK item NOWAIT;")))).isEmpty();
+        assertThat(await(owner.start(block("LOCK log NOWAIT;")))).isEqualTo("55P03");
+        assertBumped(0);
     }
 
     @Test
