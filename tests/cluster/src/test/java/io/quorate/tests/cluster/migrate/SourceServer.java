@@ -74,7 +74,7 @@ public final class SourceServer implements AutoCloseable {
         return port;
     }
 
-    String url(String database) {
+    public String url(String database) {
         return "jdbc:postgresql://127.0.0.1:%d/%s?user=postgres&password=%s"
                 .formatted(port, encoded(database), encoded(PASSWORD));
     }
