@@ -229,9 +229,9 @@ final class LockAcquisition {
                 if (!request.inOrder()) {
                     throw LockWait.notAvailable(sharers.getFirst(), "it is not the next in order");
                 }
+                table.checkWait();
                 int position = part.keys().indexOf(key);
                 if (position == 0) {
-                    table.checkWait();
                     wait.pauseFor(key, sharers);
                 }
                 retry(part.of(position, part.keys().size()));

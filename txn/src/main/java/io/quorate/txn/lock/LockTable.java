@@ -24,10 +24,10 @@ public final class LockTable {
     private final NavigableSet<ByteSlice> perhaps = new TreeSet<>();
 
     private Timestamp latestForUpdate = Timestamp.ZERO;
+    private Runnable waitCheck = () -> {};
     private @Nullable ByteSlice primary;
     private boolean isBorrowed;
     private boolean isPartial;
-    private Runnable waitCheck = () -> {};
 
     /// The locks belong to a transaction that another object, perhaps on another node, keeps alive and ends.
     public void borrow() {
@@ -43,15 +43,6 @@ public final class LockTable {
     /// Whether the transaction may hold locks that this table lacks.
     public boolean isPartial() {
         return isPartial;
-    }
-
-    /// See [io.quorate.txn.internal.LeafTransactions.Leaf#setWaitCheck].
-    public void setWaitCheck(Runnable check) {
-        waitCheck = check;
-    }
-
-    void checkWait() {
-        waitCheck.run();
     }
 
     public boolean isBorrowed() {
@@ -153,6 +144,15 @@ public final class LockTable {
             confirmed = new LockLog();
         }
         confirmed.put(key, lock);
+    }
+
+    /// See [io.quorate.txn.internal.LeafTransactions.Leaf#setWaitCheck].
+    public void setWaitCheck(Runnable check) {
+        waitCheck = check;
+    }
+
+    void checkWait() {
+        waitCheck.run();
     }
 
     void clearPerhaps() {
