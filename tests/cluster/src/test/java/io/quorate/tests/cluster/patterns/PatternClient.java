@@ -20,6 +20,8 @@ final class PatternClient implements AutoCloseable {
 
     PatternClient(String url, String schema, long seed) throws SQLException {
         connection = DriverManager.getConnection(url);
+        // The nodes' URLs have a socket timeout, which a slow machine could reach.
+        connection.setNetworkTimeout(Runnable::run, 0);
         random = new Random(seed);
         run("SET search_path = " + schema);
         run("SET statement_timeout = '" + STATEMENT_TIMEOUT + "'");
