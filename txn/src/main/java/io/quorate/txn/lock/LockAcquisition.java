@@ -229,6 +229,7 @@ final class LockAcquisition {
                 if (!request.inOrder()) {
                     throw LockWait.notAvailable(sharers.getFirst(), "it is not the next in order");
                 }
+                table.checkWait();
                 int position = part.keys().indexOf(key);
                 if (position == 0) {
                     wait.pauseFor(key, sharers);
@@ -449,6 +450,7 @@ final class LockAcquisition {
             retry(part.with(part.aim(), COMMIT_WAIT_MILLIS));
             return;
         }
+        table.checkWait();
         long waitMillis = wait.nextSliceMillis(lock);
         int from = part.keys().indexOf(lock.key());
         int to = from + 1;

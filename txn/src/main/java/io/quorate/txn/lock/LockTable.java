@@ -24,6 +24,7 @@ public final class LockTable {
     private final NavigableSet<ByteSlice> perhaps = new TreeSet<>();
 
     private Timestamp latestForUpdate = Timestamp.ZERO;
+    private Runnable waitCheck = () -> {};
     private @Nullable ByteSlice primary;
     private boolean isBorrowed;
     private boolean isPartial;
@@ -143,6 +144,15 @@ public final class LockTable {
             confirmed = new LockLog();
         }
         confirmed.put(key, lock);
+    }
+
+    /// See [io.quorate.txn.internal.LeafTransactions.Leaf#setWaitCheck].
+    public void setWaitCheck(Runnable check) {
+        waitCheck = check;
+    }
+
+    void checkWait() {
+        waitCheck.run();
     }
 
     void clearPerhaps() {
