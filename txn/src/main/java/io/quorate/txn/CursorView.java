@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.region.api.RowLock;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.Snapshots.Snapshot;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction.LatestRow;
@@ -14,10 +15,13 @@ import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.VisibleWrites;
 import io.quorate.txn.buffer.WriteHorizon;
 import io.quorate.txn.internal.TxnStatement;
+import io.quorate.txn.internal.TxnStatement.FollowedRow;
 import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.read.MoveMarkers;
 import io.quorate.txn.read.MovedRows;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// What a cursor reads after its statement has ended: that statement's snapshot, and the writes up to then.
@@ -34,6 +38,10 @@ final class CursorView implements TxnStatement.InternalView {
     private final WriteHorizon horizon;
     private final int hiddenAtStart;
     private Snapshot snapshot;
+
+    /// Null if the cluster version was too old for them when the cursor was opened. It then searches for `moved` rows at its end.
+    private final @Nullable MoveMarkers markers;
+
     private final MovedRows moved;
 
     /// Null while the view has its first snapshot.
@@ -55,6 +63,7 @@ final class CursorView implements TxnStatement.InternalView {
 
         this.snapshot = view.snapshot();
         this.moved = new MovedRows(snapshot.timestamp(), parts.snapshots()::unvalidatedReader);
+        this.markers = parts.moveMarkers();
         this.horizon = buffer.horizon();
         this.hiddenAtStart = visible.hiddenFrom();
     }
@@ -77,15 +86,70 @@ final class CursorView implements TxnStatement.InternalView {
 
     @Override
     public @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait) {
+        Found found = lockNewest(key, mode, wait, false);
+        return found == null || found.value() == null
+                ? null
+                : new LatestRow(
+                        found.value(), found.isLater() && !found.value().equals(seenValue(key)));
+    }
+
+    @Override
+    public @Nullable FollowedRow follow(
+            ByteSlice key, RowLock mode, WaitPolicy wait, Predicate<ByteSlice> isReachable) {
+        boolean wasHeld = locks.held(key) != null;
+        Found found = lockNewest(key, mode, wait, false);
+        if (found == null) {
+            return null;
+        }
+        ByteSlice value = found.value();
+        if (!found.isLater() || (wasHeld && value != null && value.equals(seenValue(key)))) {
+            return value == null ? null : new FollowedRow(key, value, false);
+        }
+        if (markers == null) {
+            if (value == null) {
+                moved.noteGone(key);
+            }
+            return value == null ? null : new FollowedRow(key, value, true);
+        }
+        ByteSlice current = key;
+        MoveMarkers.Move move = markers.firstMove(key, snapshot.timestamp(), found.at());
+        while (move != null) {
+            current = move.newKey();
+            found = isReachable.test(current) ? lockNewest(current, mode, wait, true) : null;
+            if (found == null) {
+                return null;
+            }
+            move = markers.firstMove(current, move.after(), found.at());
+        }
+        return found.value() == null ? null : new FollowedRow(current, found.value(), true);
+    }
+
+    /// What a key holds under its lock.
+    ///
+    /// @param value null if it has no row
+    /// @param at the snapshot at which it was locked
+    /// @param isLater whether that is not the cursor's
+    private record Found(@Nullable ByteSlice value, Timestamp at, boolean isLater) {}
+
+    private @Nullable ByteSlice seenValue(ByteSlice key) {
+        return view.<@Nullable ByteSlice>at(snapshot, () -> statement.get(key));
+    }
+
+    /// Returns null if the key is skipped, or the transaction has written it since the cursor was opened.
+    ///
+    /// @param hasChanged whether the key is known to have a version after the cursor's snapshot
+    private @Nullable Found lockNewest(
+            ByteSlice key, RowLock mode, WaitPolicy wait, boolean hasChanged) {
         if (buffer.isWrittenSince(key, horizon.mark())) {
             return null;
         }
         // A later statement may have locked a version that the view does not see.
-        boolean refresh = isolation == Isolation.READ_COMMITTED && locks.held(key) != null;
+        boolean refresh =
+                hasChanged || (isolation == Isolation.READ_COMMITTED && locks.held(key) != null);
         while (true) {
             boolean refreshes = refresh;
             try {
-                return view.<@Nullable LatestRow>at(
+                return view.<@Nullable Found>at(
                         snapshot, () -> tryLock(key, mode, wait, refreshes));
             } catch (QuorateException error) {
                 if (Restart.of(error) != Restart.NEWER_ROW) {
@@ -98,21 +162,21 @@ final class CursorView implements TxnStatement.InternalView {
     }
 
     /// @param refresh whether to lock at a new snapshot instead of the cursor's
-    private @Nullable LatestRow tryLock(
-            ByteSlice key, RowLock mode, WaitPolicy wait, boolean refresh) {
-        ByteSlice seen = refresh ? statement.get(key) : null;
+    private @Nullable Found tryLock(ByteSlice key, RowLock mode, WaitPolicy wait, boolean refresh) {
         if (refresh) {
             view.renew();
+            // A lock on a key without a row would hold up its insert.
+            if (!locks.holds(key, mode) && statement.get(key) == null) {
+                return new Found(null, view.timestamp(), true);
+            }
         }
         LockedRow row = statement.lock(List.of(key), mode, wait).getFirst();
+        if (row.skipped()) {
+            return null;
+        }
         ByteSlice value =
                 mode == RowLock.KEY_SHARE && row.value() != null ? statement.get(key) : row.value();
-        if (!row.skipped() && value == null) {
-            moved.noteGone(key);
-        }
-        return row.skipped() || value == null
-                ? null
-                : new LatestRow(value, refresh && !value.equals(seen));
+        return new Found(value, view.timestamp(), refresh);
     }
 
     @Override

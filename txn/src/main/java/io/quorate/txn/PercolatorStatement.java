@@ -1,6 +1,7 @@
 package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
@@ -41,8 +42,10 @@ import org.jspecify.annotations.Nullable;
 /// 1. [#lock] takes the lock all the same, and marks the run as stale.
 /// 2. The statement goes on at its snapshot to lock its other rows. It asks [#isRunStale], and fires no more triggers.
 /// 3. [#checkWrites] throws NEWER_ROW.
-/// 4. The caller restarts it. That takes back its writes and those of its triggers, and keeps the locks.
-/// 5. The [next][#next] handle reads a new snapshot, after which the locked rows cannot have changed.
+/// 4. The caller restarts it. That takes back its writes and those of its triggers. The regions keep the locks.
+/// 5. The [next][#next] handle reads a new snapshot, after which the locked rows cannot have changed. It requests the locks that it
+///    needs again, and releases the others before it waits and when it ends.
+/// 6. The third run keeps its snapshot: it [locks the newest versions][#lockLatest], and rechecks those that have changed.
 ///
 /// A trigger's statements are [children][#child]. One that meets a newer row goes through these steps by itself.
 final class PercolatorStatement implements TxnStatement {
@@ -105,9 +108,23 @@ final class PercolatorStatement implements TxnStatement {
     @Override
     public void runRestartable(int attempt, Runnable statement) {
         RestartableRun run = locking.run();
-        view.runChecked(
-                () -> requireValidPlan(run),
-                () -> run.run(attempt, parts.locks().table().mark(), statement));
+        TransactionLocks locks = parts.locks();
+        TransactionLocks.Mark before = locks.mark();
+        try {
+            view.runChecked(
+                    () -> requireValidPlan(run), () -> run.run(attempt, before.held(), statement));
+        } catch (QuorateException error) {
+            if (Restart.needsNewSnapshot(error)
+                    && parts.isPessimistic()
+                    && !parts.lifetime().hasEnded()) {
+                locks.setAside(before);
+            }
+            throw error;
+        }
+        // The root releases those of a leaf that cannot.
+        if (attempt > 0 && locks.table().canRelease()) {
+            locks.releaseLeftovers();
+        }
     }
 
     private void requireValidPlan(RestartableRun run) {
@@ -254,8 +271,29 @@ final class PercolatorStatement implements TxnStatement {
     }
 
     @Override
-    public boolean mayLeaveOut(ByteSlice key, RowLock mode) {
-        return locking.mayLeaveOut(key, mode);
+    public boolean rechecksRows() {
+        return locking.rechecksRows();
+    }
+
+    @Override
+    public List<RowState> lockLatest(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
+        return locking.lockLatest(keys, mode, wait);
+    }
+
+    @Override
+    public <T extends @Nullable Object> T atLockedVersion(
+            @Nullable ByteSlice rowKey, Supplier<T> work) {
+        return locking.atLockedVersion(rowKey, work);
+    }
+
+    @Override
+    public void endRechecks() {
+        locking.endRechecks();
+    }
+
+    @Override
+    public void noteMove(ByteSlice oldKey, ByteSlice newKey) {
+        writes.noteMove(oldKey, newKey);
     }
 
     @Override

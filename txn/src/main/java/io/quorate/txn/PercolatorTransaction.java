@@ -334,6 +334,13 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public void releaseLeftoverLocks() {
+        if (!lifetime.hasEnded()) {
+            locks.releaseLeftovers();
+        }
+    }
+
+    @Override
     public boolean hasWrites() {
         return !buffer.isEmpty();
     }

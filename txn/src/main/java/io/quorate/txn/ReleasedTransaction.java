@@ -167,7 +167,7 @@ final class ReleasedTransaction implements InternalTransaction.Wrapper {
 
     @Override
     public boolean mayLeaveOut(ByteSlice key, RowLock mode) {
-        return transaction.statement().mayLeaveOut(key, mode);
+        return false;
     }
 
     @Override

@@ -13,9 +13,9 @@ import java.util.Set;
 /// A run that meets a newer row is *stale*. It goes on at its snapshot, only to lock all that it needs, and is then taken
 /// back. It fires no more triggers. The next run finds those rows unchanged, however many writers there are.
 final class RestartableRun {
-    /// Rows that are new to a run can make it stale too. After so many runs, an UPDATE or DELETE with immutable
-    /// conditions leaves them out, since it would never end beside writers that insert rows and then change them.
-    private static final int RUNS_WITH_NEW_ROWS = 2;
+    /// Rows that are new to a run can make it stale too, so a statement might never end beside writers that insert rows and
+    /// then change them. After this many runs it keeps its snapshot, and rechecks the rows that have changed.
+    private static final int RUNS_WITHOUT_RECHECK = 2;
 
     /// The classes of errors that outdated rows do not cause.
     private static final Set<String> INDEPENDENT_OF_ROWS =
@@ -27,12 +27,6 @@ final class RestartableRun {
     private boolean isRunning;
     private int attempt;
     private boolean isStale;
-    private boolean metDeleted;
-
-    /// Whether the run was stale, and has locked all rows that it was about.
-    private boolean isComplete;
-
-    private boolean keepsToLocked;
 
     /// Where the run's locks begin in the lock table.
     private int lockMark;
@@ -43,8 +37,6 @@ final class RestartableRun {
     /// The run of the next handle, with what it needs from this one if it repeats the statement.
     RestartableRun next() {
         RestartableRun next = new RestartableRun();
-        next.isComplete = isComplete;
-        next.metDeleted = metDeleted;
         next.skipped = skipped;
         return next;
     }
@@ -55,12 +47,8 @@ final class RestartableRun {
         if (number == 0) {
             skipped = Set.of();
         }
-        // A deleted row may have moved to another key, which the next run must not leave out.
-        keepsToLocked = number >= RUNS_WITH_NEW_ROWS && isComplete && !metDeleted;
         attempt = number;
         isRunning = true;
-        isComplete = false;
-        metDeleted = false;
         try {
             statement.run();
             requireCurrent();
@@ -72,7 +60,6 @@ final class RestartableRun {
         } finally {
             isRunning = false;
             isStale = false;
-            keepsToLocked = false;
             attempt = 0;
         }
     }
@@ -113,8 +100,17 @@ final class RestartableRun {
         return attempt > 0;
     }
 
-    boolean keepsToLocked() {
-        return keepsToLocked;
+    boolean rechecksRows() {
+        return attempt >= RUNS_WITHOUT_RECHECK && !isStale;
+    }
+
+    /// A stand-in for this run, which becomes stale in its place while rows are locked for a recheck.
+    RestartableRun standIn() {
+        RestartableRun standIn = new RestartableRun();
+        standIn.isRunning = isRunning;
+        standIn.attempt = attempt;
+        standIn.lockMark = lockMark;
+        return standIn;
     }
 
     /// Throws NEWER_ROW at once outside of [#run].
@@ -122,13 +118,11 @@ final class RestartableRun {
         if (result.metNewer()) {
             markStale();
         }
-        metDeleted |= result.metDeleted();
     }
 
     /// Once the statement has asked for all its rows: throws NEWER_ROW if it is stale.
     void requireCurrent() {
         if (isStale) {
-            isComplete = true;
             throw Conflicts.newerRow(true);
         }
     }

@@ -62,6 +62,8 @@ final class RootFork implements LeafTransactions.Fork {
         table = root.locks().table();
         TransactionLifetime lifetime = root.lifetime();
         lifetime.checkRunning();
+        // The leaf may wait, or choose another primary.
+        root.locks().releaseLeftovers();
         Timestamp shared = hasSiblings ? transaction.statement().readTimestamp() : null;
         forkedNanos = services.env().clock().nanos();
         writesEnd = buffer.mark();

@@ -5,15 +5,20 @@ import io.quorate.common.env.Shortcut;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.Snapshots.Snapshot;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.buffer.LockLog;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.buffer.VisibleWrites;
 import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.internal.StatementAccess;
+import io.quorate.txn.internal.StatementAccess.RowState;
 import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.read.LockedRows;
+import io.quorate.txn.read.MoveMarkers;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -22,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Locks rows for one statement: decides which keys need a request and at what timestamp, and returns the locked values.
@@ -33,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 final class StatementLocks {
     /// Deferred locks are taken when there are this many, or else at the end of the statement.
     private static final int DEFERRED_MAX = 1 << 15;
+
+    /// The most bytes of rows that are read at a time to compare two versions.
+    private static final long COMPARED_BYTES_MAX = 4 << 20;
 
     private final TransactionParts parts;
     private final TransactionLifetime lifetime;
@@ -48,6 +57,12 @@ final class StatementLocks {
     /// The locks that the statement has yet to take: on what it inserted, and where it changed a key.
     /// They are in the order of the writes.
     private final Map<ByteSlice, RowLock> deferred = new LinkedHashMap<>();
+
+    /// The rows that [#lockLatest] has locked at a later timestamp than the snapshot. Null if there are none.
+    private @Nullable LockLog rechecked;
+
+    /// A snapshot that has the locked version of each rechecked row.
+    private @Nullable Snapshot afterRechecks;
 
     StatementLocks(
             TransactionParts parts,
@@ -80,8 +95,130 @@ final class StatementLocks {
         }
     }
 
-    boolean mayLeaveOut(ByteSlice key, RowLock mode) {
-        return run.keepsToLocked() && !locks.holds(key, mode);
+    boolean rechecksRows() {
+        return run.rechecksRows()
+                && parts.isPessimistic()
+                && parts.options().isolation() == Isolation.READ_COMMITTED;
+    }
+
+    /// See [StatementAccess#lockLatest].
+    List<RowState> lockLatest(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
+        RestartableRun own = run;
+        RestartableRun standIn = own.standIn();
+        BitSet present;
+        run = standIn;
+        try {
+            present = lockPresent(keys, mode, wait);
+        } finally {
+            run = own;
+        }
+        List<RowState> states = new ArrayList<>(keys.size());
+        for (int i = 0; i < keys.size(); i++) {
+            states.add(present.get(i) ? RowState.UNCHANGED : RowState.MISSING);
+        }
+        if (standIn.isStale()) {
+            Snapshot latest = view.forCheck(Timestamp.MAX);
+            afterRechecks = latest;
+            compare(keys, states, mode, latest);
+            if (mayHaveMoved(keys, states, latest)) {
+                run.markStale();
+            }
+        }
+        return states;
+    }
+
+    /// Returns the positions of the keys that are locked and have a row.
+    private BitSet lockPresent(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
+        if (wait == WaitPolicy.WAIT) {
+            return lockInOrder(keys, mode);
+        }
+        BitSet present = new BitSet();
+        int position = 0;
+        for (LockedRow row : lock(keys, mode, wait)) {
+            present.set(position++, !row.skipped() && row.value() != null);
+        }
+        return present;
+    }
+
+    /// Corrects the states of rows that were taken to be unchanged, by their versions at a snapshot after their locks.
+    private void compare(
+            List<ByteSlice> keys, List<RowState> states, RowLock mode, Snapshot latest) {
+        long bytesMax = keys.size() == 1 ? Long.MAX_VALUE : COMPARED_BYTES_MAX;
+        List<@Nullable ByteSlice> seen = reads.get(keys, bytesMax);
+        List<@Nullable ByteSlice> newest =
+                seen == null
+                        ? null
+                        : view.<@Nullable List<@Nullable ByteSlice>>at(
+                                latest, () -> reads.get(keys, bytesMax));
+        if (seen == null || newest == null) {
+            int half = keys.size() / 2;
+            compare(keys.subList(0, half), states.subList(0, half), mode, latest);
+            compare(
+                    keys.subList(half, keys.size()),
+                    states.subList(half, keys.size()),
+                    mode,
+                    latest);
+            return;
+        }
+        for (int i = 0; i < keys.size(); i++) {
+            ByteSlice key = keys.get(i);
+            ByteSlice value = newest.get(i);
+            HeldLock held = locks.held(key);
+            if (states.get(i) == RowState.MISSING
+                    || (mode == RowLock.KEY_SHARE && locks.noted(key) != null)) {
+                continue;
+            }
+            if (value == null || held == null || !held.mode().covers(mode)) {
+                states.set(i, RowState.MISSING);
+                continue;
+            }
+            if (rechecked == null) {
+                rechecked = new LockLog();
+            }
+            rechecked.put(key, held);
+            states.set(i, value.equals(seen.get(i)) ? RowState.UNCHANGED : RowState.CHANGED);
+        }
+    }
+
+    /// Whether one of the rows may have another key by now. A row that seems changed may be one that has taken its old key.
+    private boolean mayHaveMoved(List<ByteSlice> keys, List<RowState> states, Snapshot latest) {
+        MoveMarkers markers = parts.moveMarkers();
+        if (markers == null) {
+            return states.contains(RowState.MISSING);
+        }
+        SortedSet<ByteSlice> suspects = new TreeSet<>();
+        for (int i = 0; i < keys.size(); i++) {
+            if (states.get(i) != RowState.UNCHANGED) {
+                suspects.add(keys.get(i));
+            }
+        }
+        return markers.hasAnyMoved(suspects, view.timestamp(), latest.timestamp());
+    }
+
+    /// See [StatementAccess#atLockedVersion].
+    <T extends @Nullable Object> T atLockedVersion(@Nullable ByteSlice rowKey, Supplier<T> work) {
+        Snapshot later = laterSnapshot();
+        return later != null
+                        && (rowKey == null
+                                || (rechecked != null && rechecked.get(rowKey) != null)
+                                || covers(rowKey, RowLock.SHARE))
+                ? view.at(later, work)
+                : work.get();
+    }
+
+    /// See [StatementAccess#endRechecks].
+    void endRechecks() {
+        Snapshot later = laterSnapshot();
+        if (later != null) {
+            view.choose(later.timestamp());
+        }
+    }
+
+    /// The snapshot after the rechecks; null if there were none, or the view has passed it.
+    private @Nullable Snapshot laterSnapshot() {
+        return afterRechecks != null && afterRechecks.timestamp().isAfter(view.timestamp())
+                ? afterRechecks
+                : null;
     }
 
     /// Whether the key is locked, and has no conflicting commit that the statement's view lacks. A snapshot that is yet to
@@ -330,7 +467,13 @@ final class StatementLocks {
     /// Takes the deferred locks, the keys of a region in one request.
     void takeDeferred() {
         if (!deferred.isEmpty()) {
-            takeInOrder(List.copyOf(deferred.keySet()));
+            List<ByteSlice> keys = List.copyOf(deferred.keySet());
+            Snapshot later = laterSnapshot();
+            if (later == null) {
+                takeInOrder(keys);
+            } else {
+                view.runAt(later, () -> takeInOrder(keys));
+            }
             deferred.clear();
         }
     }

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Shortcut;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
@@ -15,6 +16,7 @@ import io.quorate.txn.buffer.VisibleWrites;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.commit.CommitPlan;
 import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.read.MoveMarkers;
 import io.quorate.txn.read.SnapshotReader;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +73,13 @@ final class StatementWrites {
         beginWrite();
         requireOwnVersionRead(key);
         write(key, null);
+    }
+
+    void noteMove(ByteSlice oldKey, ByteSlice newKey) {
+        if (ClusterFeature.ROW_MOVES.isActive(parts.services().env())) {
+            beginWrite();
+            write(MoveMarkers.keyOf(oldKey, newKey), null);
+        }
     }
 
     /// From its first write on, a statement reads all writes of its transaction.

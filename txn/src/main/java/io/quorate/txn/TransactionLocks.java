@@ -122,7 +122,7 @@ final class TransactionLocks {
     ///
     /// @param held the primary's first
     void borrow(List<LockLog.Entry> held) {
-        table.borrow();
+        table.borrow(!held.isEmpty());
         for (LockLog.Entry entry : held) {
             table.add(List.of(entry.key()), held.getFirst().key(), entry.lock());
         }
@@ -320,11 +320,16 @@ final class TransactionLocks {
         Runnable atOnce = () -> byLock(keys).values().forEach(some -> request.accept(some, false));
         if (wait != WaitPolicy.WAIT || isTentative) {
             atOnce.run();
-        } else if (inOrder || !withoutWaiting(atOnce)) {
+        } else if (inOrder || mayLoseLeftovers(keys, wanted.mode()) || !withoutWaiting(atOnce)) {
             rows.clear();
             ascendingRuns(keys).forEach(some -> request.accept(some, true));
         }
         return rows;
+    }
+
+    /// Whether a failed [#withoutWaiting] could release leftovers that precede the key to wait for.
+    private boolean mayLoseLeftovers(Collection<ByteSlice> keys, RowLock mode) {
+        return table.hasSetAside() && !keys.stream().allMatch(key -> table.isSetAside(key, mode));
     }
 
     /// Reports a request's result to the run, and returns the rows that the run may use.
@@ -359,10 +364,23 @@ final class TransactionLocks {
             rollBackNoted(mark);
             buffer.uncountLocks(mark.bytes());
         } else if (table.isPartial()) {
-            throw new QuorateException(
-                    ErrorCode.LOCK_NOT_AVAILABLE, "a forwarded statement cannot release row locks");
+            throw Conflicts.leafCannotRelease();
         } else {
             rollbackTo(mark, age.get().start(), _ -> {});
+        }
+    }
+
+    /// Turns the locks since a mark into [leftovers][LockTable#setAside], for a statement that runs again.
+    void setAside(Mark mark) {
+        rollBackNoted(mark);
+        buffer.uncountLocks(Math.max(mark.bytes(), kept.bytes()));
+        table.setAside(Math.max(mark.held(), kept.held()));
+    }
+
+    /// See [PessimisticLocker#releaseLeftovers].
+    void releaseLeftovers() {
+        if (table.hasSetAside()) {
+            services.locker().releaseLeftovers(table, age.get().start());
         }
     }
 

@@ -41,6 +41,7 @@ public enum ClusterFeature {
     COMPUTED_DATA(6, "a record of the built-ins that computed a table's data"),
     INDEX_RECORDS(6, "an index that records what it holds for each row"),
     HISTORY_ERASURE(6, "erasing history"),
+    ROW_MOVES(6, "a deletion that says where its row has moved"),
     ;
 
     private final int since;

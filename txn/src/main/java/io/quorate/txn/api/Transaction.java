@@ -46,8 +46,8 @@ public interface Transaction {
         statement.run();
     }
 
-    /// Inside [#runRestartable], for a statement that is about all rows that pass a fixed condition: whether it may ignore
-    /// one that it has not locked. It may once an earlier run has locked all that passed then.
+    /// Inside [#runRestartable]: whether a statement may ignore a row that it has not locked. A cluster's transactions always
+    /// return false.
     default boolean mayLeaveOut(ByteSlice key, RowLock mode) {
         return false;
     }

@@ -1,6 +1,7 @@
 package io.quorate.txn.internal;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +123,9 @@ public class AdaptedTransaction
     public List<@Nullable List<KeyValue>> prefetch(List<KeyRange> ranges, int rowsMax) {
         return transaction.prefetchEach(ranges, rowsMax);
     }
+
+    @Override
+    public void releaseLeftoverLocks() {}
 
     @Override
     public void checkLocks() {}
@@ -330,10 +335,28 @@ public class AdaptedTransaction
         transaction.changesKeyOf(key);
     }
 
+    /// The released interface cannot lock a version after the snapshot.
     @Override
-    public boolean mayLeaveOut(ByteSlice key, RowLock mode) {
-        return transaction.mayLeaveOut(key, mode);
+    public boolean rechecksRows() {
+        return false;
     }
+
+    @Override
+    public List<RowState> lockLatest(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
+        throw Check.unreachable("no run rechecks rows");
+    }
+
+    @Override
+    public <T extends @Nullable Object> T atLockedVersion(
+            @Nullable ByteSlice rowKey, Supplier<T> work) {
+        return work.get();
+    }
+
+    @Override
+    public void endRechecks() {}
+
+    @Override
+    public void noteMove(ByteSlice oldKey, ByteSlice newKey) {}
 
     @Override
     public void put(ByteSlice key, ByteSlice value) {
@@ -477,6 +500,13 @@ public class AdaptedTransaction
         @Override
         public @Nullable LatestRow lock(ByteSlice key, WaitPolicy wait) {
             return view.lock(key, wait);
+        }
+
+        @Override
+        public @Nullable FollowedRow follow(
+                ByteSlice key, RowLock mode, WaitPolicy wait, Predicate<ByteSlice> isReachable) {
+            LatestRow row = view.lock(key, mode, wait);
+            return row == null ? null : new FollowedRow(key, row.value(), row.changed());
         }
 
         @Override

@@ -111,6 +111,10 @@ public interface InternalTransaction {
     /// a row that it locked has changed, which its commit does not check.
     void checkLocks();
 
+    /// Releases the row locks that only an earlier run of the running statement took. Its session calls this before it waits
+    /// for a table or advisory lock.
+    void releaseLeftoverLocks();
+
     // The end.
 
     /// Declares that the commit changes whether a table is a reference table, or moves its rows to other keys. It then revokes the

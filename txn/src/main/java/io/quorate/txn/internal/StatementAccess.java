@@ -123,9 +123,31 @@ public interface StatementAccess {
     /// [#checkWrites] throws NEWER_ROW.
     boolean isRunStale();
 
-    /// Inside [TxnStatement#runRestartable], for a statement that is about all rows that pass a fixed condition: whether it may ignore
-    /// one that it has not locked. It may once an earlier run has locked all that passed then.
-    boolean mayLeaveOut(ByteSlice key, RowLock mode);
+    /// Inside [TxnStatement#runRestartable]: whether the statement has run again so often that it should keep its snapshot,
+    /// and use [#lockLatest] wherever it can recheck a row.
+    boolean rechecksRows();
+
+    /// What [#lockLatest] has found of a row.
+    enum RowState {
+        UNCHANGED,
+        /// The locked version is newer than the snapshot. [#atLockedVersion] reads it.
+        CHANGED,
+        /// The row is gone, or SKIP LOCKED has passed it over.
+        MISSING
+    }
+
+    /// Locks the newest versions of rows of the snapshot, in the order of [#lockInOrder]. A newer version makes the run stale
+    /// only if a row may have moved to another key. Requires [#rechecksRows].
+    List<RowState> lockLatest(List<ByteSlice> keys, RowLock mode, WaitPolicy wait);
+
+    /// Reads or writes a row and its index entries at a snapshot that has the version which [#lockLatest] has locked. For a row
+    /// that has changed without passing that method, the work keeps the statement's snapshot, so its write is refused.
+    ///
+    /// @param rowKey null for a new row
+    <T extends @Nullable Object> T atLockedVersion(@Nullable ByteSlice rowKey, Supplier<T> work);
+
+    /// Moves the statement to the snapshot of [#atLockedVersion], for the constraint checks that follow its writes.
+    void endRechecks();
 
     ConstraintAccess constraints();
 
@@ -138,6 +160,10 @@ public interface StatementAccess {
     void insert(ByteSlice key, ByteSlice value, DuplicateError duplicate);
 
     void delete(ByteSlice key);
+
+    /// Records that the row which the statement has deleted under one key goes on under another. No key of a row may be the
+    /// prefix of another.
+    void noteMove(ByteSlice oldKey, ByteSlice newKey);
 
     /// Puts, or with null deletes, a key that was read outside this transaction's snapshot. Takes no lock: at every
     /// isolation level the commit fails if the key has a version after `readAt`, and otherwise lies after `readAt`.

@@ -6,6 +6,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LatestRow;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The handle of one statement in a transaction. It owns the statement's snapshot, its place among the transaction's writes, the locks
@@ -36,6 +37,8 @@ public interface TxnStatement extends StatementAccess {
     /// goes on at its snapshot and takes its other locks, so that the next run meets no conflict. NEWER_ROW comes at the
     /// end, also in place of an error that outdated rows may have caused. Nothing of a run may be shown before it returns.
     ///
+    /// The locks of a discarded run stay only as far as the next run requests them again before it has to wait.
+    ///
     /// @param attempt how often the statement has been restarted
     void runRestartable(int attempt, Runnable statement);
 
@@ -45,13 +48,22 @@ public interface TxnStatement extends StatementAccess {
     /// Captures what reads see now, for a cursor that is read while later statements run. Null if the implementation cannot.
     @Nullable InternalView view();
 
+    /// The newest version of a cursor's row, under the key that it has now.
+    record FollowedRow(ByteSlice key, ByteSlice value, boolean changed) {}
+
     /// A [Transaction.View] that cannot ignore the lock mode.
     interface InternalView extends Transaction.View {
         @Override
         @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait);
 
-        /// Inside [#read]: moves the view to a later snapshot if [#lock] has found a row gone, which may exist under another
-        /// key now. Returns whether it did.
+        /// As [#lock], but follows a row whose key has changed.
+        ///
+        /// @param isReachable whether the cursor's table has a key. A row that moves elsewhere counts as deleted
+        @Nullable FollowedRow follow(
+                ByteSlice key, RowLock mode, WaitPolicy wait, Predicate<ByteSlice> isReachable);
+
+        /// Inside [#read]: moves the view to a later snapshot if [#follow] has found a row gone, and the cluster version is
+        /// too old to tell whether it has moved. Returns whether it did.
         boolean renewIfRowsAreGone();
 
         /// Whether a row of the view may be one of its first snapshot, under this key or another.

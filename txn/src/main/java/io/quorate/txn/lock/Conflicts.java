@@ -43,4 +43,10 @@ public final class Conflicts {
                         "the transaction was rolled back: " + why)
                 .withHint("Run the transaction again.");
     }
+
+    /// Ends a forwarded statement, which then runs in its root transaction.
+    public static QuorateException leafCannotRelease() {
+        return new QuorateException(
+                ErrorCode.LOCK_NOT_AVAILABLE, "a forwarded statement cannot release row locks");
+    }
 }

@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
 /// key at a time, since a region grants all keys of a request or none.
 ///
 /// A key that has changed since the snapshot is locked anyway, if the statement can run again. That run then finds it
-/// unchanged, so busy writers cannot starve a statement.
+/// unchanged, so busy writers cannot starve a statement. The [leftovers][LockTable#setAside] of an earlier run are released
+/// before a wait, which they could turn into a deadlock, and before the transaction takes another primary than they name.
 final class LockAcquisition {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -61,13 +62,13 @@ final class LockAcquisition {
     private final LockTable table;
     private final LockRequest request;
     private final LockWait wait;
+    private final Runnable releaseLeftovers;
     private final Backoff backoff;
     private final Deque<Part> open = new ArrayDeque<>(1);
     private final SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
     private final ValueBudget budget = ValueBudget.ofLocks();
 
     private boolean metNewer;
-    private boolean metDeleted;
 
     /// Which version of its keys a part locks.
     private enum Aim {
@@ -102,7 +103,9 @@ final class LockAcquisition {
             LockHolders holders,
             LockTable table,
             LockRequest request,
-            LockWait wait) {
+            LockWait wait,
+            Runnable releaseLeftovers) {
+        this.releaseLeftovers = releaseLeftovers;
         this.calls = calls;
         this.resolver = resolver;
         this.keepAlive = keepAlive;
@@ -125,7 +128,7 @@ final class LockAcquisition {
         while (!open.isEmpty()) {
             round();
         }
-        return new PessimisticLocker.Result(rows, metNewer, metDeleted);
+        return new PessimisticLocker.Result(rows, metNewer);
     }
 
     /// Whether the first request waits at the leader, because a refusal would only have it sent again. An insert first asks
@@ -136,6 +139,7 @@ final class LockAcquisition {
                 && request.waitPolicy() == WaitPolicy.WAIT
                 && !request.refusesRows()
                 && aimOfWait(part) == part.aim()
+                && !table.hasSetAside()
                 && !resolver.expectsLeftOvers();
     }
 
@@ -183,6 +187,10 @@ final class LockAcquisition {
         }
         if (parts.size() == 1) {
             Part only = parts.getFirst();
+            if ((request.inOrder() && only.waitMillis() > 0)
+                    || (!isProbe() && table.wouldReplacePrimary(only.keys().getFirst()))) {
+                releaseLeftovers.run();
+            }
             SendResult result = withinBudget(ask(only));
             note(only, result);
             handle(only, result);
@@ -231,6 +239,7 @@ final class LockAcquisition {
                 }
                 int position = part.keys().indexOf(key);
                 if (position == 0) {
+                    releaseLeftovers.run();
                     wait.pauseFor(key, sharers);
                 }
                 retry(part.of(position, part.keys().size()));
@@ -340,7 +349,6 @@ final class LockAcquisition {
         }
         boolean isNewer = reply.forUpdate().isAfter(request.forUpdate());
         metNewer |= isNewer;
-        metDeleted |= isNewer && !absent.isEmpty();
         if (!isNewer || request.onNewer() == OnNewer.LOCK_ALL || request.duplicate() != null) {
             retry(new Part(absent, Aim.ABSENT, reply.forUpdate(), 0, part.unanswered()));
         } else if (table.primary() == null && request.onNewer() == OnNewer.LOCK_ROWS) {

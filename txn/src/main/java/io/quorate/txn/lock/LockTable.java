@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The pessimistic locks of one transaction.
 public final class LockTable {
+    /// The most entries that [#setAside] unpacks at a time.
+    private static final int SET_ASIDE_MAX = 4_096;
+
     private final LockLog held = new LockLog();
 
     /// A cache of held locks that a region has found free of conflicts since an earlier timestamp than their own.
@@ -23,13 +26,24 @@ public final class LockTable {
     /// Keys that may have a stronger lock than `held` says: a request went unanswered, or a release is due.
     private final NavigableSet<ByteSlice> perhaps = new TreeSet<>();
 
+    /// The locks of a statement's earlier runs, which the regions still have. A lock is a *leftover* until the current run
+    /// requests it again. Null if there are none.
+    private @Nullable LockLog earlier;
+
+    /// The primary that the leftovers name, if it is one of them.
+    private @Nullable ByteSlice earlierPrimary;
+
     private Timestamp latestForUpdate = Timestamp.ZERO;
     private @Nullable ByteSlice primary;
     private boolean isBorrowed;
     private boolean isPartial;
+    private boolean hasRootLocks;
 
     /// The locks belong to a transaction that another object, perhaps on another node, keeps alive and ends.
-    public void borrow() {
+    ///
+    /// @param holdsAny whether that transaction holds a lock
+    public void borrow(boolean holdsAny) {
+        hasRootLocks = holdsAny;
         isBorrowed = true;
         isPartial = true;
     }
@@ -42,6 +56,11 @@ public final class LockTable {
     /// Whether the transaction may hold locks that this table lacks.
     public boolean isPartial() {
         return isPartial;
+    }
+
+    /// Whether a lock that this table does not hold is certain not to be its root's.
+    public boolean canRelease() {
+        return !isPartial || !hasRootLocks;
     }
 
     public boolean isBorrowed() {
@@ -80,12 +99,80 @@ public final class LockTable {
 
     /// The keys that may have a lock, or a stronger one, that is not held; in their order.
     public List<ByteSlice> perhaps() {
-        return List.copyOf(perhaps);
+        if (earlier == null) {
+            return List.copyOf(perhaps);
+        }
+        SortedSet<ByteSlice> all = new TreeSet<>(perhaps);
+        all.addAll(leftovers());
+        return List.copyOf(all);
+    }
+
+    /// Turns the locks and upgrades since a mark into leftovers. Nothing relies on them any more, but no other transaction
+    /// gets them, so the statement's next run finds their rows unchanged.
+    public void setAside(int mark) {
+        if (held.mark() <= mark) {
+            return;
+        }
+        if (earlier == null) {
+            earlier = new LockLog();
+        }
+        for (int position = mark; position < held.mark(); position++) {
+            LockLog.Entry entry = held.entryAt(position);
+            if (!isSetAside(entry.key(), entry.lock().mode())) {
+                earlier.put(entry.key(), entry.lock());
+            }
+        }
+        while (held.mark() > mark) {
+            held.rollbackTo(Math.max(mark, held.mark() - SET_ASIDE_MAX));
+        }
+        confirmed = null;
+        if (held.isEmpty()) {
+            earlierPrimary = primary;
+            primary = null;
+        }
+    }
+
+    /// Whether there may be leftovers.
+    public boolean hasSetAside() {
+        return earlier != null;
+    }
+
+    /// Whether an earlier run has locked the key in at least that mode.
+    public boolean isSetAside(ByteSlice key, RowLock mode) {
+        return earlier != null && earlier.covers(key, mode, Timestamp.MAX);
+    }
+
+    /// Whether the leftovers name another primary than the key would become, if it were locked next.
+    boolean wouldReplacePrimary(ByteSlice key) {
+        return primary == null && earlierPrimary != null && !earlierPrimary.equals(key);
+    }
+
+    /// The keys of the leftovers, in their order.
+    List<ByteSlice> leftovers() {
+        LockLog log = earlier;
+        return log == null
+                ? List.of()
+                : log.keys().stream()
+                        .filter(key ->
+                                !held.covers(
+                                        key,
+                                        Check.present(log.get(key), "the key is listed").mode(),
+                                        Timestamp.MAX))
+                        .toList();
+    }
+
+    /// Makes the release of the leftovers due.
+    void giveUpLeftovers() {
+        perhaps.addAll(leftovers());
+        earlier = null;
+        earlierPrimary = null;
     }
 
     public boolean mayHaveIn(KeyRange range) {
         ByteSlice first = perhaps.ceiling(range.start());
-        return held.hasKeysIn(range) || (first != null && range.contains(first));
+        return held.hasKeysIn(range)
+                || (first != null && range.contains(first))
+                || (earlier != null && earlier.hasKeysIn(range));
     }
 
     public int mark() {

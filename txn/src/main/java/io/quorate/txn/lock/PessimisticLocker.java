@@ -51,9 +51,7 @@ public final class PessimisticLocker {
     ///
     /// @param rows one for each key, with its value as a [ValueBudget] keeps it; not all if `metNewer`
     /// @param metNewer whether a key was locked although it has a version after the request's timestamp
-    /// @param metDeleted whether a row may have been deleted since that timestamp
-    public record Result(
-            SortedMap<ByteSlice, LockedRow> rows, boolean metNewer, boolean metDeleted) {}
+    public record Result(SortedMap<ByteSlice, LockedRow> rows, boolean metNewer) {}
 
     /// Locks keys, given in ascending order. What was locked before an error is thrown is in the table.
     public Result lock(LockTable table, List<ByteSlice> keys, LockRequest request) {
@@ -66,7 +64,15 @@ public final class PessimisticLocker {
                         !table.isEmpty() || keys.size() > 1,
                         false)) {
             LockAcquisition acquisition =
-                    new LockAcquisition(calls, resolver, keepAlive, holders, table, request, wait);
+                    new LockAcquisition(
+                            calls,
+                            resolver,
+                            keepAlive,
+                            holders,
+                            table,
+                            request,
+                            wait,
+                            () -> releaseLeftovers(table, request.start()));
             return keys.size() >= BULK_KEYS_MIN && table.mark() >= BatchLimit.LARGE_KEYS
                     ? Priority.BULK.call(() -> acquisition.run(keys))
                     : acquisition.run(keys);
@@ -101,9 +107,29 @@ public final class PessimisticLocker {
         return lastCommit;
     }
 
+    /// Releases the locks that only an earlier run of the statement took. A leaf that cannot tell them from its root's fails
+    /// with LOCK_NOT_AVAILABLE, which leaves the statement to the root.
+    public void releaseLeftovers(LockTable table, Timestamp start) {
+        if (!table.hasSetAside()) {
+            return;
+        }
+        if (table.leftovers().isEmpty()) {
+            table.giveUpLeftovers();
+            return;
+        }
+        if (!table.canRelease()) {
+            throw Conflicts.leafCannotRelease();
+        }
+        giveBackUnheld(table, start);
+        if (table.isEmpty() && !table.isPartial()) {
+            keepAlive.forget(start);
+        }
+    }
+
     /// Gives back, or weakens to what is held, the locks that the transaction may have without holding them: it goes on,
     /// and does not know that it is in anybody's way. False if no region answers soon; they are then left to its end.
     public boolean giveBackUnheld(LockTable table, Timestamp start) {
+        table.giveUpLeftovers();
         List<ByteSlice> removed = new ArrayList<>();
         Map<RowLock, List<ByteSlice>> weakened = new EnumMap<>(RowLock.class);
         for (ByteSlice key : table.perhaps()) {

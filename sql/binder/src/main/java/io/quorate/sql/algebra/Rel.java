@@ -588,7 +588,13 @@ public sealed interface Rel {
     }
 
     /// Locks table rows as they pass.
-    record LockRows(Rel input, List<LockTarget> targets) implements Rel {
+    ///
+    /// @param recheck null until [Rechecks] has built it, and where it cannot. Rewrites leave it alone
+    record LockRows(Rel input, List<LockTarget> targets, @Nullable Recheck recheck) implements Rel {
+        public LockRows(Rel input, List<LockTarget> targets) {
+            this(input, targets, null);
+        }
+
         @Override
         public List<SqlType> types() {
             return input.types();
@@ -601,12 +607,40 @@ public sealed interface Rel {
 
         @Override
         public Rel withInputs(List<Rel> inputs) {
-            return new LockRows(inputs.getFirst(), targets);
+            return new LockRows(inputs.getFirst(), targets, recheck);
         }
 
         @Override
         public Rel mapExpressions(UnaryOperator<Expr> mapping) {
             return this;
+        }
+    }
+
+    /// Computes a row again from the newest versions of the table rows that it locks. Its expressions stand over the outdated
+    /// row, followed by the columns and key of each of `tables`.
+    ///
+    /// @param tables those of the locked rows, in the order of their locks
+    /// @param conditions must all hold, and are evaluated in turn
+    /// @param values the new row
+    /// @param mayReplaceRestart false if the statement must run again instead, where it can: see [RowPicking]
+    record Recheck(
+            List<Scan> tables,
+            List<Expr> conditions,
+            List<Expr> values,
+            boolean mayReplaceRestart) {
+        public Recheck mapExpressions(UnaryOperator<Expr> mapping) {
+            return new Recheck(
+                    tables,
+                    mapped(conditions, mapping),
+                    mapped(values, mapping),
+                    mayReplaceRestart);
+        }
+
+        /// Adds conditions over the new row.
+        public Recheck and(List<Expr> more) {
+            List<Expr> all = new ArrayList<>(conditions);
+            more.forEach(each -> all.add(Exprs.replaceColumns(each, values)));
+            return new Recheck(tables, all, values, mayReplaceRestart);
         }
     }
 

@@ -147,6 +147,11 @@ public final class TableTree {
         return node;
     }
 
+    /// Whether a row's key is that of a member.
+    public boolean hasKey(ByteSlice rowKey) {
+        return byPrefix.containsKey(rowKey.slice(0, Keys.INDEX_PREFIX_BYTES));
+    }
+
     /// The member that has a row.
     public Member memberOf(ByteSlice rowKey) {
         return Check.present(

@@ -417,6 +417,10 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private Outcome await(LocalClaim request) {
         boolean isDecided = false;
         try (LockWaiter waiter = newWaiter()) {
+            InternalTransaction open = transaction;
+            if (open != null) {
+                open.releaseLeftoverLocks();
+            }
             Outcome outcome = waiter.await(request);
             isDecided = true;
             return outcome;

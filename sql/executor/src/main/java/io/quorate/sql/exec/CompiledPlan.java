@@ -8,7 +8,7 @@ import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.cache.CacheMap;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
-import io.quorate.sql.exec.dml.RowRecheck;
+import io.quorate.sql.exec.dml.LockRowsOperator;
 import io.quorate.sql.exec.expression.PlanCompiler;
 import io.quorate.sql.exec.runtime.Evaluators;
 import io.quorate.sql.exec.runtime.ExecutionContext;
@@ -153,7 +153,8 @@ public final class CompiledPlan {
     public boolean canStream() {
         return !physical.writes()
                 || (physical.kind() == PhysicalPlan.Kind.SELECT
-                        && RowRecheck.supportsQuery(physical.root()));
+                        && !physical.changesInWith()
+                        && LockRowsOperator.canLockAsFetched(physical.root()));
     }
 
     /// Begins a run. Nothing is read or written before the first row is asked for.

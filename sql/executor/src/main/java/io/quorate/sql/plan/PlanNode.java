@@ -441,7 +441,13 @@ public sealed interface PlanNode {
     }
 
     /// @param batched whether rows that are certain to be read may be locked together
-    record LockRows(PlanNode input, List<LockTarget> targets, boolean batched, double rows)
+    /// @param recheck null if a row that has changed since the snapshot always makes the statement run again
+    record LockRows(
+            PlanNode input,
+            List<LockTarget> targets,
+            @Nullable RecheckPlan recheck,
+            boolean batched,
+            double rows)
             implements Single {}
 
     /// @param conflict null without ON CONFLICT
@@ -467,8 +473,10 @@ public sealed interface PlanNode {
             @Nullable Scalar filter) {}
 
     /// @param positions of the columns that change, in the order of `values`
+    /// @param recheck as in [LockRows]
     record Update(
             PlanNode input,
+            @Nullable RecheckPlan recheck,
             ChangedTable table,
             int[] positions,
             List<Scalar> values,
@@ -476,12 +484,20 @@ public sealed interface PlanNode {
             double rows)
             implements Single {}
 
-    record Delete(PlanNode input, ChangedTable table, @Nullable List<Scalar> returning, double rows)
+    /// @param recheck as in [LockRows]
+    record Delete(
+            PlanNode input,
+            @Nullable RecheckPlan recheck,
+            ChangedTable table,
+            @Nullable List<Scalar> returning,
+            double rows)
             implements Single {}
 
     /// @param branches of those for a row the first whose condition holds is done
+    /// @param recheck as in [LockRows], for a row with a match
     record Merge(
             PlanNode input,
+            @Nullable RecheckPlan recheck,
             ChangedTable table,
             List<MergeBranch> branches,
             @Nullable List<Scalar> returning,

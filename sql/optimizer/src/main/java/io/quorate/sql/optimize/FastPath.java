@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
 /// and statements without tables.
 final class FastPath {
     private final ScalarCompiler compiler;
-    private final boolean batchesLocks;
+    private final PlanBuilder builder;
     private Cost cost = CostModel.pipelined(1);
 
-    private FastPath(ScalarCompiler compiler, boolean batchesLocks) {
-        this.batchesLocks = batchesLocks;
-        this.compiler = compiler;
+    private FastPath(PlanBuilder builder) {
+        this.builder = builder;
+        this.compiler = builder.compiler();
     }
 
     /// Null for any other query, of which nothing has been planned then.
     static @Nullable CostedPlan plan(Rel query, PlanBuilder builder) {
-        FastPath path = new FastPath(builder.compiler(), builder.batchesLocks());
+        FastPath path = new FastPath(builder);
         PlanNode plan = path.plan(query, Slots.all(query.types().size()));
         return plan == null ? null : new CostedPlan(plan, path.cost);
     }
@@ -60,9 +60,7 @@ final class FastPath {
             case Rel.Project project -> project(project, wanted);
             case Rel.LockRows lock -> {
                 PlanNode input = plan(lock.input(), Slots.all(lock.types().size()));
-                yield input == null
-                        ? null
-                        : new PlanNode.LockRows(input, lock.targets(), batchesLocks, input.rows());
+                yield input == null ? null : builder.lockRows(lock, input, input.rows());
             }
             case Rel.Limit limit -> limit(limit, wanted);
             default -> null;

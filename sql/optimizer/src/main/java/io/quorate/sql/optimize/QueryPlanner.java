@@ -5,6 +5,8 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rechecks;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostedPlan;
@@ -26,6 +28,8 @@ import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.RecheckPlan;
+import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.ScalarCompiler;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,9 +49,14 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     private final Statistics statistics;
     private final Set<PlannerRule> rules;
     private final Supplier<Rewriter> rewriter;
+    private final StageChoice stages;
     private final PlanBuilder builder;
     private final UnaryOperator<Rel> expansion;
     private final Map<Integer, Double> commonTableRows = new HashMap<>();
+
+    /// The common tables around the whole statement, by id.
+    private final Map<Integer, Rel> statementTables = new HashMap<>();
+
     private final Map<Rel, CostedPlan> laterals = new IdentityHashMap<>(2);
     private final Map<PlanNode, Cost> costs = new IdentityHashMap<>(2);
     private final List<TableRead> reads = new ArrayList<>();
@@ -67,6 +76,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
         this.statistics = statistics;
         this.rules = rules;
         this.rewriter = rewriter;
+        this.stages = stages;
         ScalarCompiler compiler = new ScalarCompiler(this, rules.contains(PlannerRule.HASH_LISTS));
         RegionPushdown pushdown = new RegionPushdown(compiler, statistics, rules);
         this.builder =
@@ -75,7 +85,58 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
                         pushdown,
                         new Distribution(pushdown, stages),
                         changes,
+                        this::planLater,
                         rules.contains(PlannerRule.BATCH_LOCKS));
+    }
+
+    Map<Integer, Rel> statementTables() {
+        return statementTables;
+    }
+
+    @Nullable RecheckPlan planRecheck(Rel.@Nullable Recheck recheck) {
+        return recheck == null ? null : planLater(recheck.mapExpressions(this::expandSubqueries));
+    }
+
+    /// Partitions are chosen now, so that the statement locks them, and the later planning shares no state with this planner.
+    private Expr expandSubqueries(Expr expr) {
+        return Exprs.rewrite(
+                expr,
+                each ->
+                        each instanceof Expr.Subquery subquery
+                                ? subquery.withQuery(
+                                        expansion.apply(subquery.query()), subquery.type())
+                                : each);
+    }
+
+    private RecheckPlan planLater(Rel.Recheck recheck) {
+        return new RecheckPlan(
+                recheck,
+                new LatePlanning(statistics, rules, rewriter, stages, Map.copyOf(commonTableRows)));
+    }
+
+    /// Plans expressions whose partitions are chosen, with a new planner each time.
+    private record LatePlanning(
+            Statistics statistics,
+            Set<PlannerRule> rules,
+            Supplier<Rewriter> rewriter,
+            StageChoice stages,
+            Map<Integer, Double> commonTableRows)
+            implements Function<List<Expr>, List<Scalar>> {
+        @Override
+        public List<Scalar> apply(List<Expr> expressions) {
+            QueryPlanner planner =
+                    new QueryPlanner(
+                            statistics,
+                            rules,
+                            rewriter,
+                            stages,
+                            _ -> {
+                                throw Check.unreachable("a subquery changes no rows");
+                            },
+                            UnaryOperator.identity());
+            planner.commonTableRows.putAll(commonTableRows);
+            return planner.compiler().compileAll(expressions);
+        }
     }
 
     boolean uses(PlannerRule rule) {
@@ -162,7 +223,8 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     }
 
     private CostedPlan optimize(Rel bound, boolean firstRowOnly) {
-        Rel query = QueryNormalizer.apply(expansion.apply(bound), rules);
+        Rel rechecked = Rechecks.attach(bound, statementTables, this::expandSubqueries);
+        Rel query = QueryNormalizer.apply(expansion.apply(rechecked), rules);
         CostedPlan fast =
                 rules.contains(PlannerRule.FAST_PATH) ? FastPath.plan(query, builder) : null;
         if (fast != null) {

@@ -12,9 +12,11 @@ import io.quorate.sql.algebra.BoundStatement.MergeAction;
 import io.quorate.sql.algebra.BoundStatement.MergeBranch;
 import io.quorate.sql.algebra.BoundTable;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Rechecks;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.TableAccess;
 import io.quorate.sql.algebra.TableTree;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.range.KnownValues;
 import io.quorate.sql.optimize.tree.TreeExpansion;
@@ -22,6 +24,7 @@ import io.quorate.sql.optimize.variant.ConstantClasses;
 import io.quorate.sql.optimize.variant.SelectivityClasses;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.RecheckPlan;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.ScalarCompiler;
 import java.util.ArrayList;
@@ -103,6 +106,7 @@ final class StatementPlanner {
         for (Rel.CommonTable table : tables) {
             PlanNode plan = queries.plan(table.rel());
             queries.commonTableRows().put(table.id(), plan.rows());
+            queries.statementTables().put(table.id(), table.rel());
             plans.add(new PlanNode.CommonPlan(table.id(), table.name(), plan, false));
         }
         PlanNode body = planBody.get();
@@ -154,6 +158,7 @@ final class StatementPlanner {
         PlanNode source = queries.plan(update.source());
         return new PlanNode.Update(
                 source,
+                recheck(update.source(), update.table()),
                 table(
                         update.reached(),
                         tree ->
@@ -166,10 +171,16 @@ final class StatementPlanner {
                 source.rows());
     }
 
+    private @Nullable RecheckPlan recheck(Rel source, TableDescriptor table) {
+        return queries.planRecheck(
+                Rechecks.ofChange(source, table.columns().size(), queries.statementTables()));
+    }
+
     private PlanNode delete(BoundDelete delete) {
         PlanNode source = queries.plan(delete.source());
         return new PlanNode.Delete(
                 source,
+                recheck(delete.source(), delete.table()),
                 table(delete.reached(), trees::membersRead),
                 returning(delete.returns(), delete.returning()),
                 source.rows());
@@ -200,6 +211,7 @@ final class StatementPlanner {
         }
         return new PlanNode.Merge(
                 source,
+                queries.planRecheck(Rechecks.ofMerge(merge.source(), queries.statementTables())),
                 table(
                         merge.reached(),
                         tree ->

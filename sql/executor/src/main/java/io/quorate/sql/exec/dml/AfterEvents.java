@@ -84,6 +84,7 @@ public final class AfterEvents implements EventRound.Handler {
     private void runAll() {
         // Duplicate keys and outdated rows are found first.
         frame.context().statement().checkWrites();
+        frame.context().statement().endRechecks();
         DeferredChecks later = frame.context().deferred();
         List<Pending> last = new ArrayList<>();
         for (EventRound round = checks.nextRound(); round != null; round = checks.nextRound()) {

@@ -56,6 +56,7 @@ public final class DeleteOperator extends ChangeOperator {
                     node.table(),
                     writer,
                     RowLock.UPDATE,
+                    Rechecker.ofRun(node.recheck(), frame()),
                     frame(),
                     null,
                     delete);

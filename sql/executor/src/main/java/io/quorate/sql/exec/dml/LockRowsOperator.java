@@ -6,29 +6,35 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.algebra.Rel.LockTarget;
+import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.spill.Account;
+import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.RecheckPlan;
+import io.quorate.sql.row.Keys;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.HeapSize;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.StatementAccess;
+import io.quorate.txn.internal.TxnStatement.FollowedRow;
 import io.quorate.txn.internal.TxnStatement.InternalView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Locks the rows that pass, for FOR UPDATE and its weaker forms. After a row that is newer than the snapshot, the
-/// transaction has the statement run again. A cursor cannot do that, and rechecks the row instead. If a row is gone, its key may
-/// have changed: the cursor then ends with the matching rows that the same commit wrote.
+/// transaction has the statement run again, and its third run [rechecks][Rechecker] the row. A cursor cannot run again. It always
+/// rechecks, and follows a row whose key has changed. Below cluster version 6 it cannot tell where a row has gone, and ends with
+/// the matching rows that the same commit wrote.
 ///
 /// Rows that are certain to be asked for are locked in batches. No other row is locked before it is asked for.
 public final class LockRowsOperator implements Operator {
@@ -39,6 +45,7 @@ public final class LockRowsOperator implements Operator {
     private final PlanNode.LockRows node;
     private final Frame frame;
     private @Nullable InternalView view;
+    private @Nullable Rechecker rechecker;
 
     /// How many more rows will be asked for, if the node [locks ahead][Batching#locksAhead].
     private long wantedRows = Long.MAX_VALUE;
@@ -47,8 +54,14 @@ public final class LockRowsOperator implements Operator {
     private final Deque<@Nullable Object[]> locked = new ArrayDeque<>(1);
     private boolean isDrained;
 
-    /// The keys of each row that a cursor has returned. Looked up by key only.
-    private final Set<List<ByteSlice>> returned = new HashSet<>();
+    /// Where a cursor has found each row that it has returned, by the row's newest keys. Looked up by key only.
+    private final Map<List<ByteSlice>, Origin> returned = new HashMap<>();
+
+    /// How often a cursor has read its input again.
+    private int pass;
+
+    /// A join may repeat the rows of one origin. Any other repetition is a row that has moved, and was met under both keys.
+    private record Origin(List<ByteSlice> keys, int pass) {}
 
     private @Nullable Account returnedKeys;
 
@@ -56,6 +69,22 @@ public final class LockRowsOperator implements Operator {
         this.input = input;
         this.node = node;
         this.frame = frame;
+    }
+
+    /// Whether a cursor can lock the rows of a query as they are fetched.
+    public static boolean canLockAsFetched(PlanNode query) {
+        return switch (query) {
+            case PlanNode.Project _, PlanNode.Limit _ ->
+                    canLockAsFetched(query.inputs().getFirst());
+            case PlanNode.With with -> hasRechecks(with) && canLockAsFetched(with.body());
+            case PlanNode.LockRows lock -> hasRechecks(lock);
+            default -> false;
+        };
+    }
+
+    private static boolean hasRechecks(PlanNode node) {
+        return !(node instanceof PlanNode.LockRows lock && lock.recheck() == null)
+                && PhysicalPlan.partsOf(node).stream().allMatch(LockRowsOperator::hasRechecks);
     }
 
     @Override
@@ -66,10 +95,8 @@ public final class LockRowsOperator implements Operator {
 
     @Override
     public void open() {
-        if (frame.run().view() != null && RowRecheck.supportsLock(node)) {
-            view = frame.run().view();
-        }
-
+        view = node.recheck() == null ? null : frame.run().view();
+        rechecker = Rechecker.ofRun(node.recheck(), frame);
         if (!frame.run().mayStopEarly() && frame.run().batching().locksAhead(node)) {
             batchRowsMax = batchRowsMax();
         }
@@ -99,8 +126,14 @@ public final class LockRowsOperator implements Operator {
             for (LockTarget target : node.targets()) {
                 batch = lock(batch, target);
             }
-            locked.addAll(batch);
-            wantedRows -= batch.size();
+            for (@Nullable Object[] row : batch) {
+                @Nullable Object[] current =
+                        rechecker == null ? row : rechecker.current(row, keysOf(row));
+                if (current != null) {
+                    locked.add(current);
+                    wantedRows--;
+                }
+            }
         }
         return locked.poll();
     }
@@ -150,6 +183,9 @@ public final class LockRowsOperator implements Operator {
 
     /// The positions of the keys that are locked and have a row.
     private BitSet lockKeys(List<ByteSlice> keys, LockTarget target) {
+        if (rechecker != null) {
+            return rechecker.lock(keys, target.mode(), target.waitPolicy());
+        }
         StatementAccess statement = frame.context().statement();
         if (target.waitPolicy() == WaitPolicy.WAIT) {
             return statement.lockInOrder(keys, target.mode());
@@ -170,50 +206,69 @@ public final class LockRowsOperator implements Operator {
                 if (!cursor.renewIfRowsAreGone()) {
                     return null;
                 }
+                pass++;
                 input.close();
                 input = frame.operator(node.input());
                 input.open();
                 continue;
             }
-            List<ByteSlice> keys =
-                    node.targets().stream()
-                            .map(target -> TargetRows.keyAt(row, target.keySlot()))
-                            .toList();
-            if (returned.contains(keys) || keys.stream().noneMatch(cursor::isCandidate)) {
+            Origin origin = new Origin(keysOf(row), pass);
+            if (pass > 0
+                    && (isRepeated(origin.keys(), origin)
+                            || origin.keys().stream().noneMatch(cursor::isCandidate))) {
                 continue;
             }
             @Nullable Object[] latest = lockLatest(cursor, row);
-            if (latest != null) {
-                noteReturned(keys);
+            if (latest != null && !isRepeated(keysOf(latest), origin)) {
+                noteReturned(keysOf(latest), origin);
                 return latest;
             }
         }
     }
 
-    private void noteReturned(List<ByteSlice> keys) {
+    /// Requires a recheck, with which no locked table is on the optional side of a join.
+    private List<ByteSlice> keysOf(@Nullable Object[] row) {
+        return node.targets().stream()
+                .map(target -> TargetRows.keyAt(row, target.keySlot()))
+                .toList();
+    }
+
+    private boolean isRepeated(List<ByteSlice> keys, Origin origin) {
+        return !returned.getOrDefault(keys, origin).equals(origin);
+    }
+
+    private void noteReturned(List<ByteSlice> keys, Origin origin) {
+        if (returned.put(keys, origin) != null) {
+            return;
+        }
         if (returnedKeys == null) {
             returnedKeys = frame.run().workspace().spillable();
         }
         for (ByteSlice key : keys) {
             returnedKeys.take(HeapSize.of(key) + HeapSize.MAP_ENTRY);
         }
-        returned.add(keys);
     }
 
     private @Nullable Object @Nullable [] lockLatest(InternalView cursor, @Nullable Object[] row) {
+        RecheckPlan recheck = Check.present(node.recheck(), "a cursor rechecks");
         List<KeyValue> latest = new ArrayList<>();
         boolean changed = false;
         for (LockTarget target : node.targets()) {
-            ByteSlice key =
-                    (ByteSlice) Check.present(row[target.keySlot()], "inner joins keep all keys");
-            Transaction.LatestRow found = cursor.lock(key, target.mode(), target.waitPolicy());
+            TableTree tree = recheck.tables().get(latest.size()).tree();
+            ByteSlice key = TargetRows.keyAt(row, target.keySlot());
+            Predicate<ByteSlice> isInTable =
+                    newKey ->
+                            tree == null
+                                    ? newKey.startsWith(key.slice(0, Keys.INDEX_PREFIX_BYTES))
+                                    : tree.hasKey(newKey);
+            FollowedRow found = cursor.follow(key, target.mode(), target.waitPolicy(), isInTable);
             if (found == null) {
                 return null;
             }
-            latest.add(new KeyValue(key, found.value()));
+            latest.add(new KeyValue(found.key(), found.value()));
             changed |= found.changed();
         }
-        return changed ? RowRecheck.of(node, row, latest, frame) : row;
+        return changed ? Rechecker.evaluate(recheck, row, latest, frame) : row;
     }
 
     @Override

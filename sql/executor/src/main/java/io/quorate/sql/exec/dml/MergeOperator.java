@@ -15,12 +15,17 @@ import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.HeapSize;
+import io.quorate.txn.internal.StatementAccess;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,54 +60,144 @@ public final class MergeOperator extends ChangeOperator {
     void change() {
         TableWriter writer = TableWriter.of(node.table(), frame());
         beginTriggers();
+        Rechecker rechecker = Rechecker.ofRun(node.recheck(), frame());
         if (frame().run().goesRowByRow(node)) {
-            changeRowByRow(writer);
+            changeRowByRow(writer, rechecker);
             return;
         }
         Workspace workspace = frame().run().workspace();
         try (HeldRows changes = workspace.holdRows();
                 Account takenKeys = workspace.spillable()) {
             Set<ByteSlice> taken = new HashSet<>();
+            Consumer<Choice> add =
+                    choice ->
+                            decide(choice, writer, taken, takenKeys)
+                                    .ifPresent(change -> changes.add(flatten(change)));
+            OrderedLocks locks =
+                    new OrderedLocks(
+                            frame().context().statement(),
+                            node.table(),
+                            RowLock.NO_KEY_UPDATE,
+                            rechecker);
             try (HeldRows rows = frame().run().hold(input)) {
-                for (@Nullable Object[] row : rows) {
-                    decide(row, writer, taken, takenKeys)
-                            .ifPresent(change -> changes.add(flatten(change)));
+                if (rechecker == null) {
+                    rows.forEach(row -> add.accept(choose(row)));
+                } else {
+                    lockAndChoose(rows, locks, rechecker, add);
                 }
             }
-            new OrderedLocks(frame().context().statement(), node.table(), RowLock.NO_KEY_UPDATE)
-                    .lock(taken);
+            if (rechecker == null) {
+                locks.lock(taken);
+            }
             carryOut(changes, writer);
         }
     }
 
-    private void changeRowByRow(TableWriter writer) {
+    /// A row of the input with the number of its branch, or -1 if none applies.
+    @SuppressWarnings("ArrayRecordComponent") // Choices are not compared.
+    private record Choice(@Nullable Object[] row, int branch) {}
+
+    /// Locks the rows that the snapshot would have changed, and then passes on the choice for each row of the input.
+    private void lockAndChoose(
+            HeldRows rows, OrderedLocks locks, Rechecker rechecker, Consumer<Choice> action) {
+        try (HeldRows branches = frame().run().workspace().holdRows()) {
+            for (@Nullable Object[] row : rows) {
+                Choice choice = choose(row);
+                branches.add(new Object[] {(long) choice.branch()});
+                if (changesMatch(choice)) {
+                    locks.add(keyOf(row), ValueSize.ofRow(row));
+                }
+            }
+            Set<ByteSlice> gone = locks.finish();
+            Iterator<@Nullable Object[]> chosen = branches.iterator();
+            for (@Nullable Object[] row : rows) {
+                Long branch = (Long) Check.present(chosen.next()[0], "each row has a choice");
+                Choice choice = new Choice(row, branch.intValue());
+                if (changesMatch(choice)) {
+                    ByteSlice key = keyOf(row);
+                    @Nullable Object[] current =
+                            gone.contains(key) ? null : rechecker.current(row, List.of(key));
+                    choice = chooseAgain(choice, current, rechecker);
+                }
+                action.accept(choice);
+            }
+        }
+    }
+
+    /// As in PostgreSQL, a row of the source whose match is gone, or fails its recheck, counts as not matched.
+    ///
+    /// @param current the row after its lock and recheck; null in those two cases
+    private Choice chooseAgain(
+            Choice first, @Nullable Object @Nullable [] current, Rechecker rechecker) {
+        if (current != null) {
+            return rechecker.hasChanged(keyOf(current)) ? choose(current) : first;
+        }
+        @Nullable Object[] unmatched = first.row().clone();
+        Arrays.fill(unmatched, unmatched.length - 1 - width, unmatched.length, null);
+        return choose(unmatched);
+    }
+
+    private boolean changesMatch(Choice choice) {
+        if (choice.branch() < 0) {
+            return false;
+        }
+        PlanNode.MergeBranch branch = node.branches().get(choice.branch());
+        return branch.matched() && !(branch.action() instanceof PlanNode.MergeAction.Nothing);
+    }
+
+    private void changeRowByRow(TableWriter writer, @Nullable Rechecker rechecker) {
+        StatementAccess statement = frame().context().statement();
         Set<ByteSlice> taken = new HashSet<>();
         try (Account takenKeys = frame().run().workspace().spillable()) {
             ChangeInput.forEach(
                     node.input(),
                     input,
                     frame(),
-                    row ->
-                            frame().context()
-                                    .statement()
-                                    .beforeStatement(() -> decide(row, writer, taken, takenKeys))
-                                    .ifPresent(change -> lockAndCarryOut(change, writer)));
+                    row -> {
+                        Choice first = statement.beforeStatement(() -> choose(row));
+                        Choice choice = rechecker == null ? first : lockAndChoose(first, rechecker);
+                        statement
+                                .beforeStatement(() -> decide(choice, writer, taken, takenKeys))
+                                .filter(change -> rechecker != null || lock(row, change))
+                                .ifPresent(change ->
+                                        carryOut(
+                                                Collections.<@Nullable Object[]>singletonList(
+                                                        flatten(change)),
+                                                writer));
+                    });
         }
     }
 
-    private void lockAndCarryOut(Change change, TableWriter writer) {
-        ByteSlice key = change.oldKey();
-        if (key == null || TargetRows.lockBetweenWrites(key, RowLock.NO_KEY_UPDATE, frame())) {
-            carryOut(Collections.<@Nullable Object[]>singletonList(flatten(change)), writer);
+    private Choice lockAndChoose(Choice first, Rechecker rechecker) {
+        if (!changesMatch(first)) {
+            return first;
         }
+        @Nullable Object[] current =
+                TargetRows.lockBetweenWrites(
+                        first.row(), keyOf(first.row()), RowLock.NO_KEY_UPDATE, rechecker, frame());
+        return frame().context()
+                .statement()
+                .beforeStatement(() -> chooseAgain(first, current, rechecker));
+    }
+
+    /// Locks the row that a change updates or deletes. False if it is gone.
+    private boolean lock(@Nullable Object[] row, Change change) {
+        ByteSlice key = change.oldKey();
+        return key == null
+                || TargetRows.lockBetweenWrites(row, key, RowLock.NO_KEY_UPDATE, null, frame())
+                        != null;
     }
 
     /// What is to be done for a row of the input. Adds the key of the table's row to `taken`.
     private Optional<Change> decide(
-            @Nullable Object[] row, TableWriter writer, Set<ByteSlice> taken, Account takenKeys) {
-        Cancellation.step();
-        PlanNode.MergeBranch branch = branchOf(row);
-        Change change = branch == null ? null : prepare(branch.action(), row, writer);
+            Choice choice, TableWriter writer, Set<ByteSlice> taken, Account takenKeys) {
+        Change change =
+                choice.branch() < 0
+                        ? null
+                        : prepare(
+                                node.branches().get(choice.branch()).action(),
+                                choice.row(),
+                                writer);
         if (change != null && change.oldKey() != null) {
             refuseSecond(change.oldKey(), taken);
             takenKeys.take(HeapSize.of(change.oldKey()) + HeapSize.MAP_ENTRY);
@@ -206,14 +301,16 @@ public final class MergeOperator extends ChangeOperator {
                 flat[1] == null ? null : Arrays.copyOfRange(flat, 2 + width, 2 + 2 * width));
     }
 
-    private PlanNode.@Nullable MergeBranch branchOf(@Nullable Object[] row) {
+    private Choice choose(@Nullable Object[] row) {
+        Cancellation.step();
         boolean matched = row[row.length - 1] != null;
-        for (PlanNode.MergeBranch branch : node.branches()) {
+        for (int number = 0; number < node.branches().size(); number++) {
+            PlanNode.MergeBranch branch = node.branches().get(number);
             if (branch.matched() == matched && frame().passes(branch.condition(), row)) {
-                return branch;
+                return new Choice(row, number);
             }
         }
-        return null;
+        return new Choice(row, -1);
     }
 
     /// Null for DO NOTHING.

@@ -12,12 +12,14 @@ import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Locks the rows of a change in the order of their primary keys, partition by partition. It never waits for a row while it holds
 /// a later one, so it does not deadlock with transactions that lock in that order.
@@ -28,12 +30,19 @@ final class OrderedLocks {
     private final StatementAccess statement;
     private final PlanNode.ChangedTable table;
     private final RowLock mode;
+    private final @Nullable Rechecker rechecker;
     private final List<ByteSlice> pending = new ArrayList<>();
     private final Set<ByteSlice> gone = new HashSet<>();
     private long pendingKeyBytes;
     private long pendingRowBytes;
 
-    OrderedLocks(StatementAccess statement, PlanNode.ChangedTable table, RowLock mode) {
+    /// @param rechecker locks the keys of [#add]; null if a changed row makes the statement run again
+    OrderedLocks(
+            StatementAccess statement,
+            PlanNode.ChangedTable table,
+            RowLock mode,
+            @Nullable Rechecker rechecker) {
+        this.rechecker = rechecker;
         this.statement = statement;
         this.table = table;
         this.mode = mode;
@@ -127,6 +136,12 @@ final class OrderedLocks {
     }
 
     private void lockAndNoteGone(List<ByteSlice> keys) {
+        if (rechecker != null) {
+            BitSet missing = rechecker.lock(keys, mode, WaitPolicy.WAIT);
+            missing.flip(0, keys.size());
+            missing.stream().mapToObj(keys::get).forEach(gone::add);
+            return;
+        }
         List<LockedRow> locked = statement.lock(keys, mode, WaitPolicy.WAIT);
         for (int i = 0; i < keys.size(); i++) {
             if (locked.get(i).value() == null) {

@@ -274,6 +274,10 @@ final class RowWriter implements TableWriter {
 
     @Override
     public void insert(ByteSlice key, @Nullable Object[] row, List<IndexDescriptor> absent) {
+        atLockedVersion(null, () -> store(key, row, absent));
+    }
+
+    private void store(ByteSlice key, @Nullable Object[] row, List<IndexDescriptor> absent) {
         ByteSlice value = newVersion(key, row);
         if (table.hasHiddenRowId()) {
             // The key has the start timestamp in it, so nobody else has written it.
@@ -288,6 +292,16 @@ final class RowWriter implements TableWriter {
         }
         pending.inserted(changed, key, row);
         noteInserted(key, row);
+    }
+
+    /// Writes at a snapshot that has the index entries of a rechecked row. See [StatementAccess#atLockedVersion].
+    private void atLockedVersion(@Nullable ByteSlice oldKey, Runnable write) {
+        statement.<@Nullable Void>atLockedVersion(
+                oldKey,
+                () -> {
+                    write.run();
+                    return null;
+                });
     }
 
     /// Encodes a row that is being written, and sets its system columns for RETURNING.
@@ -370,6 +384,10 @@ final class RowWriter implements TableWriter {
 
     /// Takes away a row and its index entries, without regard to what refers to it.
     void remove(ByteSlice key, @Nullable Object[] row) {
+        atLockedVersion(key, () -> removeWithEntries(key, row));
+    }
+
+    private void removeWithEntries(ByteSlice key, @Nullable Object[] row) {
         requireCurrent(key, row, "deleted");
         for (SecondaryIndexWriter index : indexes) {
             index.delete(key, row);
@@ -385,6 +403,14 @@ final class RowWriter implements TableWriter {
 
     @Override
     public void removeOld(
+            ByteSlice oldKey,
+            @Nullable Object[] oldRow,
+            ByteSlice newKey,
+            @Nullable Object[] newRow) {
+        atLockedVersion(oldKey, () -> freeOldKeys(oldKey, oldRow, newKey, newRow));
+    }
+
+    private void freeOldKeys(
             ByteSlice oldKey,
             @Nullable Object[] oldRow,
             ByteSlice newKey,
@@ -423,6 +449,14 @@ final class RowWriter implements TableWriter {
             @Nullable Object[] oldRow,
             ByteSlice newKey,
             @Nullable Object[] newRow) {
+        atLockedVersion(oldKey, () -> writeNewKeys(oldKey, oldRow, newKey, newRow));
+    }
+
+    private void writeNewKeys(
+            ByteSlice oldKey,
+            @Nullable Object[] oldRow,
+            ByteSlice newKey,
+            @Nullable Object[] newRow) {
         if (oldKey.equals(newKey)) {
             requireCurrent(oldKey, oldRow, "updated");
         }
@@ -432,6 +466,7 @@ final class RowWriter implements TableWriter {
             statement.put(newKey, newValue);
         } else {
             statement.insert(newKey, newValue, entries.duplicate(table.primary(), newRow));
+            statement.noteMove(oldKey, newKey);
             frame.context().call().noteRowMove(oldKey, newKey);
         }
         boolean isHot = oldKey.equals(newKey);

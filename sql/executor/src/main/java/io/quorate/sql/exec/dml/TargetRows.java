@@ -5,6 +5,8 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -14,10 +16,10 @@ import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.HeapSize;
-import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.StatementAccess;
 import java.util.HashSet;
@@ -46,8 +48,15 @@ final class TargetRows implements AutoCloseable {
 
     /// The rows of a plan: read and locked, or where the plan names one key, locked and read in one
     /// step.
+    ///
+    /// @param rechecker null if a changed row makes the statement run again
     static TargetRows of(
-            PlanNode plan, Operator input, PlanNode.ChangedTable table, RowLock mode, Frame frame) {
+            PlanNode plan,
+            Operator input,
+            PlanNode.ChangedTable table,
+            RowLock mode,
+            @Nullable Rechecker rechecker,
+            Frame frame) {
         int keySlot = keySlotOf(table);
         // Locking first may move the snapshot on, which the other changes of the statement share.
         ByteSlice only = frame.run().hasSeveralChanges() ? null : onlyKey(plan, frame);
@@ -58,7 +67,7 @@ final class TargetRows implements AutoCloseable {
                         && frame.context().statement().isOptimistic()
                         && !frame.run().hasSeveralChanges()
                 ? new TargetRows(keySlot, frame.run().workspace(), frame.run().hold(input))
-                : lockTargets(plan, frame.run().hold(input), table, mode, frame, _ -> {});
+                : lockTargets(frame.run().hold(input), table, mode, rechecker, frame, _ -> {});
     }
 
     /// Whether a plan is a scan that cannot repeat a row. A stale index entry leads to its row a
@@ -72,14 +81,31 @@ final class TargetRows implements AutoCloseable {
 
     /// Whether rows may be written while the plan is still read: it meets each once, in its table, and none has to be locked.
     static boolean canStream(PlanNode plan, Frame frame) {
-        return (plan instanceof PlanNode.TableScan
-                        || (plan instanceof PlanNode.IndexScan scan
-                                && scan.access().index().primary()
-                                && !scan.access().isPoint()))
+        return isPlainScan(plan)
                 && frame.context().statement().isOptimistic()
                 && !frame.run().hasSeveralChanges()
-                && !frame.run().callsVolatileRoutine()
-                && PlainScans.isStable(plan);
+                && !frame.run().callsVolatileRoutine();
+    }
+
+    /// Whether a plan reads ranges of a table, without a subquery or volatile function in its conditions.
+    private static boolean isPlainScan(PlanNode plan) {
+        return switch (plan) {
+            case PlanNode.TableScan scan -> isStable(scan.filter());
+            case PlanNode.IndexScan scan ->
+                    scan.access().index().primary()
+                            && !scan.access().isPoint()
+                            && isStable(scan.filter())
+                            && scan.access().conditions().stream().allMatch(TargetRows::isStable);
+            default -> false;
+        };
+    }
+
+    private static boolean isStable(@Nullable Scalar filter) {
+        return filter == null || isStable(filter.expr());
+    }
+
+    private static boolean isStable(Expr condition) {
+        return !Exprs.containsSubquery(condition) && !Exprs.isVolatile(condition);
     }
 
     /// Hands over each row once, locked. Where a volatile function chooses the rows, each is read after the action on the
@@ -92,14 +118,15 @@ final class TargetRows implements AutoCloseable {
             PlanNode.ChangedTable table,
             TableWriter writer,
             RowLock mode,
+            @Nullable Rechecker rechecker,
             Frame frame,
             @Nullable Consumer<@Nullable Object[]> beforeLock,
             Consumer<@Nullable Object[]> action) {
         if (!frame.run().goesRowByRow(plan)) {
             try (TargetRows targets =
                     beforeLock == null
-                            ? of(plan, input, table, mode, frame)
-                            : lockAfter(beforeLock, plan, input, table, mode, frame)) {
+                            ? of(plan, input, table, mode, rechecker, frame)
+                            : lockAfter(beforeLock, input, table, mode, rechecker, frame)) {
                 writer.expecting(targets.rows, targets.keySlot).forEach(action);
             }
             return;
@@ -117,8 +144,13 @@ final class TargetRows implements AutoCloseable {
                             if (beforeLock != null) {
                                 beforeLock.accept(row);
                             }
-                            if (lockBetweenWrites(key, mode, frame)) {
-                                action.accept(row);
+                            @Nullable Object[] current =
+                                    lockBetweenWrites(row, key, mode, rechecker, frame);
+                            if (current != null) {
+                                action.accept(current);
+                            } else {
+                                // The row may still match another row of a join.
+                                seen.remove(key);
                             }
                         }
                     });
@@ -127,33 +159,45 @@ final class TargetRows implements AutoCloseable {
 
     private static TargetRows lockAfter(
             Consumer<@Nullable Object[]> onFirst,
-            PlanNode plan,
             Operator input,
             PlanNode.ChangedTable table,
             RowLock mode,
+            @Nullable Rechecker rechecker,
             Frame frame) {
         HeldRows found = frame.run().hold(input);
         // A row that a function deletes meanwhile stays a target, so that its write fails.
         return frame.context()
                 .statement()
-                .beforeStatement(() -> lockTargets(plan, found, table, mode, frame, onFirst));
+                .beforeStatement(() -> lockTargets(found, table, mode, rechecker, frame, onFirst));
     }
 
-    /// Locks a row after the statement has written others. False if it is gone.
-    static boolean lockBetweenWrites(ByteSlice key, RowLock mode, Frame frame) {
+    /// Locks a row after the statement has written others, and returns it as it is now. Returns null if it is gone, or fails
+    /// its recheck.
+    static @Nullable Object @Nullable [] lockBetweenWrites(
+            @Nullable Object[] row,
+            ByteSlice key,
+            RowLock mode,
+            @Nullable Rechecker rechecker,
+            Frame frame) {
         StatementAccess statement = frame.context().statement();
         if (statement.isOptimistic()) {
-            return true;
+            return row;
         }
         // An earlier row may have taken this key. Once it is locked, that duplicate would not be
         // looked for.
         statement.checkWrites();
-        LockedRow row =
-                statement
-                        .beforeStatement(() -> statement.lock(List.of(key), mode, WaitPolicy.WAIT))
-                        .getFirst();
+        List<ByteSlice> keys = List.of(key);
+        boolean exists =
+                statement.beforeStatement(() ->
+                        rechecker == null
+                                ? statement.lock(keys, mode, WaitPolicy.WAIT).getFirst().value()
+                                        != null
+                                : rechecker.lock(keys, mode, WaitPolicy.WAIT).get(0));
         endIfStale(frame);
-        return row.value() != null;
+        if (!exists) {
+            return null;
+        }
+        return rechecker == null ? row : rechecker.current(row, keys);
     }
 
     /// The key of the only row that can be meant; null where that takes a look at the table.
@@ -189,7 +233,7 @@ final class TargetRows implements AutoCloseable {
     static TargetRows lock(HeldRows found, PlanNode.ChangedTable table, RowLock mode, Frame frame) {
         return mode == RowLock.KEY_SHARE
                 ? lockAny(found, keySlotOf(table), frame)
-                : lockAll(found, table, mode, false, frame, _ -> {});
+                : lockAll(found, table, mode, null, frame, _ -> {});
     }
 
     private static TargetRows lockAny(HeldRows found, int keySlot, Frame frame) {
@@ -215,14 +259,13 @@ final class TargetRows implements AutoCloseable {
 
     /// Locks the rows that the statement itself changes.
     private static TargetRows lockTargets(
-            PlanNode plan,
             HeldRows found,
             PlanNode.ChangedTable table,
             RowLock mode,
+            @Nullable Rechecker rechecker,
             Frame frame,
             Consumer<@Nullable Object[]> onFirst) {
-        TargetRows targets =
-                lockAll(found, table, mode, PlainScans.isImmutable(plan), frame, onFirst);
+        TargetRows targets = lockAll(found, table, mode, rechecker, frame, onFirst);
         endIfStale(frame);
         return targets;
     }
@@ -239,19 +282,16 @@ final class TargetRows implements AutoCloseable {
             HeldRows found,
             PlanNode.ChangedTable table,
             RowLock mode,
-            boolean isImmutable,
+            @Nullable Rechecker rechecker,
             Frame frame,
             Consumer<@Nullable Object[]> onFirst) {
         StatementAccess statement = frame.context().statement();
         TargetRows targets = new TargetRows(keySlotOf(table), frame.run().workspace());
-        OrderedLocks locks = new OrderedLocks(statement, table, mode);
+        OrderedLocks locks = new OrderedLocks(statement, table, mode, rechecker);
         Set<ByteSlice> keys = new HashSet<>();
         for (@Nullable Object[] row : found) {
             Cancellation.step();
             ByteSlice key = targets.keyOf(row);
-            if (isImmutable && statement.mayLeaveOut(key, mode)) {
-                continue;
-            }
             if (!frame.run().isWritten(key) && keys.add(key)) {
                 // Never refused: the transaction keeps the same keys, and has a limit for them.
                 targets.seenKeys.take(HeapSize.of(key) + HeapSize.MAP_ENTRY);
@@ -262,11 +302,37 @@ final class TargetRows implements AutoCloseable {
                 if (!statement.isOptimistic()) {
                     locks.add(key, ValueSize.ofRow(row));
                 }
+            } else if (rechecker != null && keys.contains(key)) {
+                // The newest version may match only this row of the join.
+                targets.rows.add(row);
             }
         }
         found.close();
         Set<ByteSlice> gone = locks.finish();
+        if (rechecker != null) {
+            keys.removeAll(gone);
+            return targets.rechecked(keys, rechecker, frame.run().workspace());
+        }
         return gone.isEmpty() ? targets : targets.without(gone, frame.run().workspace());
+    }
+
+    /// Closes these rows, and returns for each key the first that passes its recheck.
+    ///
+    /// @param open the keys to look for, from which those of the result are removed
+    private TargetRows rechecked(Set<ByteSlice> open, Rechecker rechecker, Workspace workspace) {
+        TargetRows passed = new TargetRows(keySlot, workspace);
+        for (@Nullable Object[] row : rows) {
+            Cancellation.step();
+            ByteSlice key = keyOf(row);
+            @Nullable Object[] current =
+                    open.contains(key) ? rechecker.current(row, List.of(key)) : null;
+            if (current != null) {
+                open.remove(key);
+                passed.rows.add(current);
+            }
+        }
+        close();
+        return passed;
     }
 
     /// Closes these rows, and returns those with other keys.

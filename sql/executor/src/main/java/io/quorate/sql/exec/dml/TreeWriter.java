@@ -195,6 +195,7 @@ final class TreeWriter implements TableWriter {
             copyBack(to, stored, newRow);
         } else {
             insert(newKey, newRow);
+            frame.context().statement().noteMove(oldKey, newKey);
             frame.context().call().noteRowMove(oldKey, newKey);
             frame.run()
                     .checks()
@@ -248,7 +249,7 @@ final class TreeWriter implements TableWriter {
         return stored;
     }
 
-    private static void copyBack(Member member, @Nullable Object[] stored, @Nullable Object[] row) {
+    static void copyBack(Member member, @Nullable Object[] stored, @Nullable Object[] row) {
         for (int i = 0; i < stored.length; i++) {
             int slot = member.slots().get(i);
             if (slot >= 0) {

@@ -58,7 +58,13 @@ public final class UpdateOperator extends ChangeOperator {
             return;
         }
         TargetRows targets =
-                TargetRows.of(node.input(), input, node.table(), RowLock.NO_KEY_UPDATE, frame());
+                TargetRows.of(
+                        node.input(),
+                        input,
+                        node.table(),
+                        RowLock.NO_KEY_UPDATE,
+                        Rechecker.ofRun(node.recheck(), frame()),
+                        frame());
         if (triggers == null
                 && targets.rows().size() > ChangeInput.BATCH_ROWS
                 && areRowsIndependent()) {
@@ -142,18 +148,24 @@ public final class UpdateOperator extends ChangeOperator {
     /// As in PostgreSQL, a volatile routine in SET takes its locks before the first row is locked. The other order could deadlock.
     private void changeRowByRow(int width, TableWriter writer, @Nullable Triggers triggers) {
         Map<ByteSlice, @Nullable Object[]> computed = new HashMap<>();
+        Rechecker rechecker = Rechecker.ofRun(node.recheck(), frame());
         TargetRows.forEach(
                 node.input(),
                 input,
                 node.table(),
                 writer,
                 RowLock.NO_KEY_UPDATE,
+                rechecker,
                 frame(),
                 frame().run().callsVolatileRoutine()
                         ? source -> computed.put(key(source[width]), compute(source, width))
                         : null,
                 source -> {
-                    @Nullable Object[] newRow = computed.remove(key(source[width]));
+                    ByteSlice key = key(source[width]);
+                    @Nullable Object[] newRow = computed.remove(key);
+                    if (rechecker != null && rechecker.hasChanged(key)) {
+                        newRow = null;
+                    }
                     writeOne(
                             source,
                             newRow != null ? newRow : compute(source, width),

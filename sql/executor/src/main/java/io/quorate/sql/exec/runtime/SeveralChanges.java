@@ -108,10 +108,30 @@ final class SeveralChanges implements StatementAccess {
         statement.writeWithRow(key, value, rowKey);
     }
 
-    /// Never: the rows of one part may depend on what another returns, so its condition is not fixed.
     @Override
-    public boolean mayLeaveOut(ByteSlice key, RowLock mode) {
-        return false;
+    public boolean rechecksRows() {
+        return statement.rechecksRows();
+    }
+
+    @Override
+    public List<RowState> lockLatest(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
+        return locking(keys, () -> statement.lockLatest(keys, mode, wait));
+    }
+
+    @Override
+    public <T extends @Nullable Object> T atLockedVersion(
+            @Nullable ByteSlice rowKey, Supplier<T> work) {
+        return statement.atLockedVersion(rowKey, work);
+    }
+
+    @Override
+    public void endRechecks() {
+        statement.endRechecks();
+    }
+
+    @Override
+    public void noteMove(ByteSlice oldKey, ByteSlice newKey) {
+        statement.noteMove(oldKey, newKey);
     }
 
     @Override

@@ -99,9 +99,7 @@ record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
                             inputs.get(1),
                             operation.types(),
                             rows);
-            case Rel.LockRows lock ->
-                    new PlanNode.LockRows(
-                            inputs.getFirst(), lock.targets(), builder.batchesLocks(), rows);
+            case Rel.LockRows lock -> builder.lockRows(lock, inputs.getFirst(), rows);
             case Rel.With with -> with(with, inputs);
             case Rel.CommonScan scan -> new PlanNode.CommonScan(scan.id(), scan.name(), rows);
             case Rel.Recursive recursive ->

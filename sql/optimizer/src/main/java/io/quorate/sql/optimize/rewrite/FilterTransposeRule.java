@@ -58,7 +58,19 @@ final class FilterTransposeRule extends NodeRule<LogicalFilter> {
             return List.of();
         }
         RelNode input = Nodes.filter(node.getInput(0), below);
-        return List.of(Nodes.filter(node.copy(node.getTraitSet(), List.of(input)), above));
+        return List.of(Nodes.filter(over(input, node, below), above));
+    }
+
+    /// Puts a node on its filtered input. A row that a lock rechecks must pass the filter again.
+    private static RelNode over(RelNode input, RelNode node, List<Expr> conjuncts) {
+        if (node instanceof AlgebraRel algebra
+                && algebra.operator() instanceof Rel.LockRows lock
+                && lock.recheck() != null) {
+            return Nodes.algebra(
+                    new Rel.LockRows(lock.input(), lock.targets(), lock.recheck().and(conjuncts)),
+                    List.of(input));
+        }
+        return node.copy(node.getTraitSet(), List.of(input));
     }
 
     private static boolean mayPrecede(Expr conjunct, RelNode node) {

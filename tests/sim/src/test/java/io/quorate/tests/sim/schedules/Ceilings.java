@@ -39,7 +39,6 @@ final class Ceilings {
                     Difference.IGNORED_NOWAIT,
                     Difference.EARLY_VIOLATION,
                     Difference.OPTIMISTIC_WRITES,
-                    Difference.MOVED_CURSOR_ROW,
                     Difference.REPLACED_FUNCTION,
                     Difference.OPTIMISTIC_QUERY ->
                     0.3;

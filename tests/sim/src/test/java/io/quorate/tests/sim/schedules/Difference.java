@@ -54,24 +54,27 @@ enum Difference implements Explanation {
         }
     },
 
-    /// Two waiting statements may deadlock when a third transaction ends: they race, and a new run may need other rows.
+    /// Two statements that waited for the same transaction race when it ends, and may deadlock over their next rows.
     RESUMED_WAITERS {
         @Override
         History remove(History history, Oracle oracle) {
             return history.replace(
                     event ->
                             event.failedWith("40P01")
-                                    && history.events().stream()
-                                                    .filter(other ->
-                                                            other.start() < event.end()
-                                                                    && other.isRunningAt(
-                                                                            event.end()))
-                                                    .count()
-                                            >= 2
                                     && history.has(third ->
                                             third.start() == event.end()
-                                                    && third.step().kind() == Kind.BOUNDARY),
+                                                    && third.step().kind() == Kind.BOUNDARY
+                                                    && resumesWith(event, third, history)),
                     Difference::forcedFailure);
+        }
+
+        private static boolean resumesWith(Event victim, Event end, History history) {
+            int holder = end.step().session();
+            return victim.blockers().contains(holder)
+                    && history.has(other ->
+                            !other.equals(victim)
+                                    && other.blockers().contains(holder)
+                                    && other.isRunningAt(victim.end()));
         }
     },
 
@@ -183,24 +186,6 @@ enum Difference implements Explanation {
                     event ->
                             event.during(
                                     event.start(), history.transactionOf(event).getLast().end()));
-        }
-    },
-
-    /// A locking cursor returns a row whose primary key has changed after the other rows, as if it had been declared later.
-    MOVED_CURSOR_ROW {
-        @Override
-        History remove(History history, Oracle oracle) {
-            return history.replace(
-                    event ->
-                            event.step().sql().startsWith("DECLARE")
-                                    && history.concurrentWith(event)
-                                            .anyMatch(other ->
-                                                    other.step().sql().contains(" SET id = ")
-                                                            && history.commits(other)),
-                    event -> {
-                        List<Event> own = history.transactionOf(event);
-                        return event.during(event.start(), own.get(own.indexOf(event) + 1).end());
-                    });
         }
     },
 

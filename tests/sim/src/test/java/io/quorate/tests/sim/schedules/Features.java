@@ -57,6 +57,7 @@ final class Features {
                     new Feature(0.2, Features::tree),
                     new Feature(0.2, RoutineFeatures::vectorSearch),
                     new Feature(0.3, Features::deferrableKey),
+                    new Feature(0.4, Features::arrivingRows),
                     new Feature(0.25, RoutineFeatures::replacedIndexFunction));
 
     private Features() {}
@@ -228,6 +229,24 @@ final class Features {
                 "WITH gone AS (DELETE FROM {relation} WHERE {where} RETURNING id, r, u, n) INSERT INTO log SELECT * FROM gone");
     }
 
+    /// Statements that lock a whole table in the order of its key, for schedules in which rows keep arriving.
+    private static void arrivingRows(Grammar g) {
+        g.define("CREATE TABLE orders " + COLUMNS);
+        g.define("CREATE UNIQUE INDEX ON orders (u)");
+        g.define("CREATE INDEX ON orders (abs(n))");
+        g.schema.tables().add("orders");
+        g.schema.inserts().add("INSERT INTO orders VALUES (10, 1, 10, 100)");
+        g.rule(
+                "sweep",
+                "SELECT id, n FROM orders WHERE n > 30 ORDER BY id FOR UPDATE",
+                "UPDATE orders SET {set} WHERE id > 0 AND now() > '2000-01-01'{returning}",
+                "UPDATE orders x SET n = x.n + y.k FROM (VALUES (1), (2)) y (k) WHERE x.id > 0 AND y.k = x.r",
+                "UPDATE orders SET n = n + (SELECT count(*) FROM orders) WHERE id > 0",
+                "DELETE FROM orders WHERE id > 0 AND n > 30{returning}");
+        g.rule("payment", "n = n + {amount}", "n = {amount}", "u = -u", "r = NULL");
+        g.rule("write", "{sweep}");
+    }
+
     private static void copy(Grammar g) {
         // PostgreSQL routes all rows before it checks keys, so the row that may lack a partition
         // comes first.
@@ -272,12 +291,13 @@ final class Features {
     }
 
     private static void cursors(Grammar g) {
-        // A cursor over several partitions locks its rows at DECLARE, not as they are fetched.
-        if (g.partitioned.isEmpty()) {
-            g.rule(
-                    "block",
-                    "DECLARE c CURSOR FOR SELECT id, n FROM {relation} ORDER BY id FOR {strength}; FETCH 1 FROM c; FETCH ALL FROM c; CLOSE c");
-        }
+        String fetches = "; FETCH 1 FROM c; FETCH ALL FROM c; CLOSE c";
+        g.rule(
+                "block",
+                "DECLARE c CURSOR FOR SELECT id, n FROM {relation} ORDER BY id FOR {strength}"
+                        + fetches,
+                "DECLARE c CURSOR FOR SELECT x.id, x.n, k FROM {relation} x LEFT JOIN (VALUES (1), (2)) y (k) ON k = x.r ORDER BY x.id FOR {strength} OF x"
+                        + fetches);
         g.rule(
                 "write",
                 "DO 'DECLARE x record;BEGIN FOR x IN SELECT id, n FROM %1$s ORDER BY id FOR UPDATE LOOP UPDATE %1$s SET n = x.n + 1 WHERE id = x.id;END LOOP;END'"

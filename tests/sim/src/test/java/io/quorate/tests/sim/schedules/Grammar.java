@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
 /// - `query` and `write`;
 /// - `block`, `opening` and `alone`: statements that must be in a transaction block, at its start, or outside one;
 /// - `backfill`: writes that follow a schema change;
-/// - `hold` and `scan`: writes that lock one row, and that may wait for several in turn.
+/// - `hold` and `scan`: writes that lock one row, and that may wait for several in turn;
+/// - `sweep` and `payment`: writes that lock all rows of `orders` in turn, and assignments to one of them.
 final class Grammar {
     private static final Pattern SYMBOL = Pattern.compile("\\{(\\w+)}");
 

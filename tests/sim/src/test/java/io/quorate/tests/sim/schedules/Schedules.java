@@ -19,6 +19,9 @@ final class Schedules {
     /// Symbols that mostly repeat their first choice within a schedule, so that sessions conflict.
     private static final Set<String> CONTENDED = Set.of("table", "relation", "old", "new");
 
+    /// How many rows have to arrive in a [relay][#relay] until one is too late for the third run.
+    private static final int RELAY_ROUNDS = 3;
+
     private final Grammar grammar;
     private final SplittableRandom random;
     private final Map<String, String> favorites = new HashMap<>();
@@ -65,7 +68,57 @@ final class Schedules {
                         .limit(Runner.SESSIONS)
                         .toList();
         int first = random.nextInt(Runner.SESSIONS);
+        if (!theme.alternatives("sweep").isEmpty() && chance(0.7)) {
+            return new Schedule(
+                    Collections.nCopies(Runner.SESSIONS, Settings.DEFAULT), relay(first));
+        }
         return new Schedule(settings, chance(0.2) ? queue(first) : mixture(first));
+    }
+
+    /// One session sweeps a table, while two others in turn insert a row and hold it. Each commit makes the sweep run again, up
+    /// to its third run. The last holder then asks for the oldest row, and deadlocks with a sweep that waits for it while it
+    /// holds that row. The sweep must not hold it if the new rows come first in the table, and otherwise must have ended.
+    private List<Step> relay(int first) {
+        int direction = oneOf(List.of(1, -1));
+        int rounds = direction > 0 ? RELAY_ROUNDS : random.nextInt(1, RELAY_ROUNDS + 1);
+        Step holder = hold(first, 10);
+        Step sweeper = begin((first + 1) % Runner.SESSIONS);
+        add(Kind.WRITE, "{sweep}", "");
+        for (int round = 1; round <= rounds; round++) {
+            int id = 10 + direction * round;
+            session = (first + 2 * (round % 2)) % Runner.SESSIONS;
+            transaction = steps.size();
+            add(Kind.WRITE, "INSERT INTO orders VALUES (%1$d, 1, %1$d, 100)".formatted(id), "");
+            Step next = hold(session, id);
+            resume(holder);
+            add(Kind.BOUNDARY, "COMMIT", "");
+            holder = next;
+        }
+        resume(holder);
+        add(Kind.WRITE, "UPDATE orders SET {payment} WHERE id = 10", "");
+        endBlock();
+        resume(sweeper);
+        endBlock();
+        return steps;
+    }
+
+    /// Begins a block that changes a row of `orders`, and returns its BEGIN.
+    private Step hold(int holder, int id) {
+        Step begin = begin(holder);
+        add(Kind.WRITE, "UPDATE orders SET {payment} WHERE id = " + id, "");
+        return begin;
+    }
+
+    private Step begin(int next) {
+        session = next;
+        transaction = steps.size();
+        add(Kind.BOUNDARY, "BEGIN", "");
+        return steps.getLast();
+    }
+
+    private void resume(Step begin) {
+        session = begin.session();
+        transaction = begin.transaction();
     }
 
     /// Two or three sessions take turns at random, and up to two of them change the schema.
@@ -106,8 +159,7 @@ final class Schedules {
             Collections.shuffle(begins, random);
         }
         for (Step begin : begins) {
-            session = begin.session();
-            transaction = begin.transaction();
+            resume(begin);
             if (!isShort && chance(0.25)) {
                 statement();
             }

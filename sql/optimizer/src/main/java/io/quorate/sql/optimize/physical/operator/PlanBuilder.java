@@ -2,10 +2,12 @@ package io.quorate.sql.optimize.physical.operator;
 
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.optimize.distribute.Distribution;
 import io.quorate.sql.optimize.distribute.RegionPushdown;
 import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.RecheckPlan;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.ScalarCompiler;
 import java.util.List;
@@ -18,7 +20,18 @@ public record PlanBuilder(
         RegionPushdown pushdown,
         Distribution distribution,
         Function<BoundStatement, PlanNode> changes,
+        Function<Rel.Recheck, RecheckPlan> rechecks,
         boolean batchesLocks) {
+    public PlanNode lockRows(Rel.LockRows lock, PlanNode input, double rows) {
+        Rel.Recheck recheck = lock.recheck();
+        return new PlanNode.LockRows(
+                input,
+                lock.targets(),
+                recheck == null ? null : rechecks.apply(recheck),
+                batchesLocks,
+                rows);
+    }
+
     /// The plan as the input of an operator that adapts to its column order.
     public PlanNode asIs(PlanOutput output) {
         return distribution.spread(output.node());

@@ -1,0 +1,130 @@
+package io.quorate.sql.algebra;
+
+import io.quorate.sql.function.Volatility;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Finds out whether a query picks its rows by comparing them with others: through a LIMIT, an aggregate, a window function or
+/// DISTINCT ON, or through a routine that may have one of those inside.
+///
+/// A recheck would be wrong for such a query. `WHERE id = (SELECT id FROM job WHERE state = 'new' LIMIT 1)` still holds for a job
+/// that another transaction has just taken, because the subquery keeps its snapshot. An aggregate that no condition reads picks
+/// nothing.
+final class RowPicking {
+    /// The queries of the common tables in scope, by id.
+    private final Map<Integer, Rel> commonTables;
+
+    private RowPicking(Map<Integer, Rel> outerTables) {
+        commonTables = new HashMap<>(outerTables);
+    }
+
+    static boolean occursIn(Rel query, Map<Integer, Rel> outerTables) {
+        return new RowPicking(outerTables).picks(query, new BitSet());
+    }
+
+    /// @param tested the columns that conditions read
+    private boolean picks(Rel rel, BitSet tested) {
+        return switch (rel) {
+            case Rel.Limit limit -> cutsRows(limit) || picks(limit.input(), tested);
+            case Rel.Aggregate aggregate ->
+                    tested.length() > aggregate.groups().size()
+                            || picksThrough(aggregate.groups(), aggregate.input(), tested);
+            case Rel.Window window ->
+                    tested.length() > window.input().types().size()
+                            || picks(window.input(), tested);
+            case Rel.Distinct distinct ->
+                    distinct.slots().size() < distinct.types().size()
+                            || picks(distinct.input(), tested);
+            case Rel.Project project ->
+                    picksThrough(project.expressions(), project.input(), tested);
+            case Rel.ProjectSet project ->
+                    picksThrough(project.expressions(), project.input(), tested);
+            case Rel.Filter(Rel input, Expr condition) ->
+                    picks(condition) || picks(input, with(tested, List.of(condition)));
+            case Rel.Join(var _, Rel left, Rel right, Expr condition) ->
+                    picksInJoin(left, right, List.of(condition), tested);
+            case Rel.Lateral lateral ->
+                    picksInJoin(lateral.left(), lateral.right(), Rels.expressions(lateral), tested);
+            case Rel.With with -> {
+                with.tables().forEach(table -> commonTables.put(table.id(), table.rel()));
+                yield picks(with.body(), tested);
+            }
+            case Rel.CommonScan scan -> {
+                Rel query = commonTables.get(scan.id());
+                yield query == null || picks(query, tested);
+            }
+            case Rel.Recursive recursive -> {
+                Rel outer = commonTables.put(recursive.id(), recursive.base());
+                BitSet all = allOf(recursive);
+                boolean found = picks(recursive.base(), all) || picks(recursive.step(), all);
+                commonTables.put(recursive.id(), outer == null ? recursive : outer);
+                yield found;
+            }
+            case Rel.TableFunction _, Rel.Values _ ->
+                    Rels.expressions(rel).stream().anyMatch(this::picks);
+            // A policy only hides rows, and a change has locked those that it returns.
+            case Rel.Scan _, Rel.SecuredScan _, Rel.Change _ -> false;
+            case Rel.Sort _, Rel.LockRows _, Rel.SetOperation _ ->
+                    rel.inputs().stream().anyMatch(input -> picks(input, tested));
+        };
+    }
+
+    /// False for OFFSET 0, which fences a view.
+    static boolean cutsRows(Rel.Limit limit) {
+        return limit.limit() != null
+                || (limit.offset() != null
+                        && !(limit.offset() instanceof Expr.Constant offset
+                                && offset.value() instanceof Long rows
+                                && rows == 0));
+    }
+
+    private boolean picksThrough(List<Expr> outputs, Rel input, BitSet tested) {
+        List<Expr> read = tested.stream().mapToObj(outputs::get).toList();
+        return read.stream().anyMatch(this::picks) || picks(input, with(new BitSet(), read));
+    }
+
+    private boolean picksInJoin(Rel left, Rel right, List<Expr> conditions, BitSet tested) {
+        BitSet read = with(tested, conditions);
+        int width = left.types().size();
+        return conditions.stream().anyMatch(this::picks)
+                || picks(left, read.get(0, width))
+                || picks(right, read.get(width, width + right.types().size()));
+    }
+
+    private boolean picks(Expr condition) {
+        return Exprs.any(
+                condition,
+                each ->
+                        Exprs.callsItself(each, RowPicking::mayReadTables)
+                                || (each instanceof Expr.Subquery subquery
+                                        && picksInSubquery(subquery)));
+    }
+
+    private static boolean mayReadTables(Callee callee) {
+        return callee.runsStatements() && callee.volatility() != Volatility.IMMUTABLE;
+    }
+
+    private boolean picksInSubquery(Expr.Subquery subquery) {
+        Rel query = subquery.query();
+        if (subquery.kind() != Expr.SubqueryKind.EXISTS) {
+            return picks(query, allOf(query));
+        }
+        return picks(
+                query instanceof Rel.Limit limit && limit.offset() == null ? limit.input() : query,
+                new BitSet());
+    }
+
+    private static BitSet with(BitSet slots, List<Expr> readers) {
+        BitSet all = (BitSet) slots.clone();
+        readers.forEach(each -> all.or(Exprs.slots(each)));
+        return all;
+    }
+
+    private static BitSet allOf(Rel rel) {
+        BitSet all = new BitSet();
+        all.set(0, rel.types().size());
+        return all;
+    }
+}
