@@ -111,9 +111,13 @@ class BusyWritersTest {
                         "DELETE FROM t WHERE id < 0 RETURNING m");
         for (String statement : statements) {
             Promise<String> result = besideNewRows(statement, "m = 1");
-            assertThat(cluster.promptly(result)).as(statement).isEqualTo("1 1");
+            Scenario.Connection late = cluster.connect(2);
+            late.run("INSERT INTO t VALUES (-4)");
+            late.run("BEGIN; UPDATE t SET m = 1 WHERE id = -4");
+            holder.run("COMMIT");
+            assertThat(cluster.promptly(result)).as(statement).isEqualTo("1 1 1");
             a.run("COMMIT");
-            holder.run("ROLLBACK; DELETE FROM t WHERE id < 0");
+            late.run("ROLLBACK; DELETE FROM t WHERE id < 0");
         }
     }
 
