@@ -344,6 +344,13 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public void releaseLeftoverLocks() {
+        if (!lifetime.hasEnded()) {
+            locks.releaseLeftovers();
+        }
+    }
+
+    @Override
     public boolean hasWrites() {
         return !buffer.isEmpty();
     }
