@@ -41,6 +41,7 @@ public enum ClusterFeature {
     COMPUTED_DATA(6, "a record of the built-ins that computed a table's data"),
     INDEX_RECORDS(6, "an index that records what it holds for each row"),
     HISTORY_ERASURE(6, "erasing history"),
+    TIMED_READ_LOCKS(6, "a lock of a reader for which schema changes wait"),
     ;
 
     private final int since;

@@ -7,12 +7,10 @@ import io.quorate.sql.catalog.CastDescriptor;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
-import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.type.SessionFormat;
@@ -64,16 +62,6 @@ public interface BodyRunner extends AutoCloseable {
     ///
     /// @param characters of the source text, by which its memory is counted
     <T> T cached(Object key, Class<T> type, int characters, Supplier<T> maker);
-
-    /// Whether a statement changes rows or the schema, as far as its syntax shows.
-    static boolean isWrite(Statement tree) {
-        return tree instanceof DataStatement
-                || tree instanceof TableStatement
-                || tree instanceof ObjectStatement;
-    }
-
-    /// Announces that the body contains a [write][#isWrite], so that its earlier statements lock the tables that they read.
-    void expectWrite();
 
     /// Whether only the client's own session can run a statement.
     static boolean needsSession(Statement tree) {

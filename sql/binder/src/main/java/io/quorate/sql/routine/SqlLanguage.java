@@ -18,7 +18,6 @@ public final class SqlLanguage implements Language {
     /// What a session keeps of a routine.
     private static final class Prepared {
         final List<BodyStatement> statements;
-        final boolean hasWrite;
 
         /// For the columns that the last statement had when it last ran.
         @Nullable SqlResult result;
@@ -35,7 +34,6 @@ public final class SqlLanguage implements Language {
                                             runner.prepareRereadingLiterals(
                                                     parsed.text(), parsed.statement()))
                                     .toList();
-            hasWrite = statements.stream().map(BodyStatement::tree).anyMatch(BodyRunner::isWrite);
         }
 
         SqlResult resultOf(
@@ -105,9 +103,6 @@ public final class SqlLanguage implements Language {
                             SqlBodies.length(routine.descriptor()),
                             () -> new Prepared(routine, runner));
             Variables parameters = new ParameterVariables(routine, arguments);
-            if (body.hasWrite) {
-                runner.expectWrite();
-            }
             if (body.statements.isEmpty()) {
                 body.resultOf(routine, runner, null);
             }

@@ -10,6 +10,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.trace.Step;
 import io.quorate.common.trace.Wait;
 import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.lock.node.LocalClaim;
 import io.quorate.sql.lock.node.LockClient;
 import io.quorate.sql.lock.rpc.LockWire;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One session's wait for the host's decisions. Between slices of waiting it checks the timeout and tells the deadlock
 /// detector who blocks it.
+///
+/// A wait between a reader and a schema change has a bound. When that is reached, or the wait closes
+/// a cycle, the reader's request is refused, and the change's request passes the readers.
 final class LockWaiter implements AutoCloseable {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long FIRST_SLICE_NANOS = 25 * NANOS_PER_MILLI;
@@ -41,6 +45,9 @@ final class LockWaiter implements AutoCloseable {
     /// The first session that was seen to block the current request; 0 if none.
     private int blocker;
 
+    /// The bound of the current request; 0 if it has none, or has passed the readers.
+    private long boundNanos;
+
     /// @param timeoutMillis for each lock; 0 for none
     LockWaiter(ClusterLocks cluster, Waiter waiter, long timeoutMillis, boolean detectsDeadlocks) {
         this.detectsDeadlocks = detectsDeadlocks;
@@ -52,7 +59,10 @@ final class LockWaiter implements AutoCloseable {
 
     /// Throws LOCK_NOT_AVAILABLE, DEADLOCK_DETECTED, QUERY_CANCELED or CANNOT_CONNECT_NOW; the caller then withdraws
     /// the request.
-    LocalClaim.Outcome await(LocalClaim request) {
+    ///
+    /// @param newBoundNanos of a wait between a reader and a schema change; 0 for any other request
+    LocalClaim.Outcome await(LocalClaim request, long newBoundNanos) {
+        boundNanos = newBoundNanos;
         Trace trace = Trace.current();
         long mark = trace.begin(env);
         blocker = 0;
@@ -88,7 +98,8 @@ final class LockWaiter implements AutoCloseable {
             LocalClaim.Outcome outcome = request.outcome().peek();
             if (outcome == null) {
                 client.poll(since);
-                long leftNanos = timeoutNanos - (env.clock().nanos() - since);
+                long waitedNanos = env.clock().nanos() - since;
+                long leftNanos = (boundNanos > waitedNanos ? boundNanos : timeoutNanos) - waitedNanos;
                 long waitNanos = leftNanos > 0 ? Math.min(sliceNanos, leftNanos) : sliceNanos;
                 outcome = request.outcome().await(env, waitNanos);
             }
@@ -96,18 +107,39 @@ final class LockWaiter implements AutoCloseable {
                 return outcome;
             }
             Cancellation.check();
+            boolean isReader = request.mode() == TableLockMode.TIMED_SHARE;
+            // One reading serves the bound and the timeout, so the shorter bound always comes first.
+            long elapsedNanos = env.clock().nanos() - since;
+            boolean isAtBound = boundNanos > 0 && elapsedNanos >= boundNanos;
+            if (isAtBound && !isReader) {
+                passReaders(request, client);
+            } else if (isAtBound && !client.isContended(request.tag(), TableLockMode.READ)) {
+                // Behind a LOCK TABLE the reader would go on waiting, so it keeps its place.
+                return new LocalClaim.Outcome.Refused(List.of());
+            }
             List<Blocker> blockers = cluster.blockersOf(waiter.session(), false);
             if (blocker == 0 && !blockers.isEmpty()) {
                 blocker = LockWire.sessionOf(blockers.getFirst());
             }
             if (!request.outcome().isDone()) {
-                checkTimeout(request, blockers, env.clock().nanos() - since);
-                if (detectsDeadlocks) {
-                    checkDeadlock(request, blockers, client);
+                checkTimeout(request, blockers, elapsedNanos);
+                if (detectsDeadlocks && mustGiveWay(request, blockers)) {
+                    if (boundNanos == 0) {
+                        client.overtake(request);
+                    } else if (isReader) {
+                        return new LocalClaim.Outcome.Refused(List.of());
+                    } else {
+                        passReaders(request, client);
+                    }
                 }
             }
             sliceNanos = Math.min(SLICE_NANOS_MAX, 2 * sliceNanos);
         }
+    }
+
+    private void passReaders(LocalClaim request, LockClient client) {
+        boundNanos = 0;
+        client.passReaders(request);
     }
 
     @Override
@@ -129,18 +161,19 @@ final class LockWaiter implements AutoCloseable {
         }
     }
 
-    private void checkDeadlock(LocalClaim request, List<Blocker> blockers, LockClient client) {
+    /// Throws if the session is the victim of a deadlock. True if it can end one by not waiting.
+    private boolean mustGiveWay(LocalClaim request, List<Blocker> blockers) {
         isRegistered = true;
-        switch (cluster.waitGraph()
+        return switch (cluster.waitGraph()
                 .waits(waiter, blockers, Slack.stretchMillis(cluster.env(), EDGE_MILLIS))) {
-            case Verdict.KeepWaiting() -> {}
-            case Verdict.Overtake() -> client.overtake(request);
+            case Verdict.KeepWaiting() -> false;
+            case Verdict.Overtake() -> true;
             case Verdict.Deadlock(List<Waiter> cycle) -> {
                 env.metrics().counter("quorate_txn_deadlocks_total").increment();
                 throw new QuorateException(ErrorCode.DEADLOCK_DETECTED, "deadlock detected")
                         .withDetail(describe(request, cycle));
             }
-        }
+        };
     }
 
     /// The detail of an error for a request that was not granted.

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Restart;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.model.LockTag;
@@ -20,10 +21,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -75,10 +76,13 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private boolean detectsDeadlocks = true;
     private boolean isDelegate;
 
+    /// See [#boundReaderWaits].
+    private LongSupplier readerWaitNanos = () -> 0;
+
     /// The session under which its locks and waits are listed.
     private volatile int processId;
 
-    /// Whether the session is waiting in [#upgradeReads].
+    /// Whether the session is in [#upgradeReads].
     private boolean isUpgrading;
 
     private volatile @Nullable InternalTransaction transaction;
@@ -127,7 +131,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     }
 
     /// The lease that the session's locks in one space depend on. A query reads a snapshot and is correct without its
-    /// lock, so [TableLockMode#READ] does not count.
+    /// lock, so the modes [of readers][TableLockMode#isOfReader] do not count.
     private static final class Fence {
         final LockSpace space;
         @Nullable LockLease lease;
@@ -158,6 +162,19 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         isDelegate = true;
     }
 
+    /// Sets how long the session's readers and schema changes wait for those of other sessions.
+    /// Without this call its schema changes wait for no reader.
+    ///
+    /// @param nanos gives the bound for a wait that begins now, which is below `lock_timeout`
+    public void boundReaderWaits(LongSupplier nanos) {
+        readerWaitNanos = nanos;
+    }
+
+    /// Whether the cluster has the locks by which readers and schema changes wait for each other.
+    public boolean hasTimedLocks() {
+        return ClusterFeature.TIMED_READ_LOCKS.isActive(cluster.env());
+    }
+
     /// Shows the locks and waits as those of a gateway's session, in `pg_locks` and to the deadlock detector. The result ends that.
     public Runnable actFor(int gatewayProcessId) {
         processId = gatewayProcessId;
@@ -174,8 +191,18 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     // Locking.
 
+    /// Waits for a lock. TIMED_SHARE is taken by [#lockTimed] instead.
     public void lock(LockTag tag, TableLockMode mode, Scope scope) {
-        acquire(tag, mode, scope, Claim.State.WAITING);
+        Check.that(mode != TableLockMode.TIMED_SHARE, "a timed lock may be refused");
+        boolean awaitsReaders =
+                mode == TableLockMode.ALTER && hasTimedLocks() && readerWaitNanos.getAsLong() > 0;
+        acquire(tag, mode, scope, awaitsReaders ? Claim.State.AWAITING_READERS : Claim.State.WAITING);
+    }
+
+    /// Takes TIMED_SHARE for the transaction. False if a schema change is still in the way at the
+    /// [bound][#boundReaderWaits], or if waiting for the change would deadlock.
+    public boolean lockTimed(LockTag tag) {
+        return acquire(tag, TableLockMode.TIMED_SHARE, Scope.TRANSACTION, Claim.State.WAITING);
     }
 
     /// Takes several locks; with one round trip if none of them is contended.
@@ -212,53 +239,86 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         missing.forEach(key -> lock(key.tag(), key.mode(), scope));
     }
 
-    /// Replaces the transaction's READ locks by ACCESS SHARE. Each new lock takes the place of the old one, so it outlasts
-    /// the same savepoints.
+    /// Replaces the locks that the transaction took as a reader by ACCESS SHARE. Where a schema
+    /// change already waits for a TIMED_SHARE, the new mode is YIELDING_SHARE.
     ///
+    /// @param mayYield whether the caller can validate its read of a relation again at the commit
     /// @param validate runs once all are granted. If it throws, the locks stay as they were
-    public void upgradeReads(Runnable validate) {
+    public void upgradeReads(Predicate<LockTag> mayYield, Runnable validate) {
+        SequencedMap<Key, Integer> places = new LinkedHashMap<>();
+        for (int i = 0; i < ofTransaction.size(); i++) {
+            LocalClaim read = ofTransaction.get(i).claim;
+            if (read.mode().isOfReader()) {
+                boolean yields =
+                        read.mode() == TableLockMode.TIMED_SHARE
+                                && !isDelegate
+                                && isContended(read.tag(), TableLockMode.ACCESS_SHARE)
+                                && mayYield.test(read.tag());
+                TableLockMode mode =
+                        yields ? TableLockMode.YIELDING_SHARE : TableLockMode.ACCESS_SHARE;
+                places.putIfAbsent(new Key(read.tag(), mode), i);
+            }
+        }
+        isUpgrading = true;
+        try {
+            replace(places, validate);
+        } finally {
+            isUpgrading = false;
+        }
+    }
+
+    /// Replaces the transaction's YIELDING_SHARE locks by ACCESS SHARE, as [#upgradeReads] does.
+    public void upgradeYielding(Runnable validate) {
+        SequencedMap<Key, Integer> places = new LinkedHashMap<>();
+        for (int i = 0; i < ofTransaction.size(); i++) {
+            LocalClaim read = ofTransaction.get(i).claim;
+            if (read.mode() == TableLockMode.YIELDING_SHARE) {
+                places.put(new Key(read.tag(), TableLockMode.ACCESS_SHARE), i);
+            }
+        }
+        replace(places, validate);
+    }
+
+    /// Takes new locks. Each takes the place of an old one, so it outlasts the same savepoints.
+    ///
+    /// @param places for each new lock, the index of the old one in `ofTransaction`
+    private void replace(SequencedMap<Key, Integer> places, Runnable validate) {
         int mark = mark();
         try {
-            shareReads(mark);
+            takeAll(List.copyOf(places.keySet()), mark);
             validate.run();
-            Map<LockTag, Integer> places = new HashMap<>();
             for (int i = 0; i < ofTransaction.size(); i++) {
                 LocalClaim claim = ofTransaction.get(i).claim;
-                if (claim.mode() == TableLockMode.READ) {
-                    places.put(claim.tag(), i);
-                } else if (claim.mode() == TableLockMode.ACCESS_SHARE) {
-                    Collections.swap(ofTransaction, i, places.getOrDefault(claim.tag(), i));
-                }
+                int place = places.getOrDefault(new Key(claim.tag(), claim.mode()), i);
+                Collections.swap(ofTransaction, i, Math.min(place, i));
             }
         } finally {
             rollbackTo(mark);
         }
     }
 
-    /// Adds ACCESS SHARE to each READ lock before the mark. It releases the new locks before a wait, since the schema change
+    /// Takes the new locks of an upgrade. It releases them before a wait, since the schema change
     /// in its way may need those tables next.
-    private void shareReads(int mark) {
+    private void takeAll(List<Key> wanted, int mark) {
         int releases = 0;
         int next = 0;
-        while (next < mark) {
-            LocalClaim read = ofTransaction.get(next++).claim;
-            if (read.mode() == TableLockMode.READ
-                    && !tryLock(read.tag(), TableLockMode.ACCESS_SHARE, Scope.TRANSACTION)) {
+        while (next < wanted.size()) {
+            Key key = wanted.get(next++);
+            if (!tryLock(key.tag(), key.mode(), Scope.TRANSACTION)) {
                 if (++releases <= UPGRADE_RELEASES_MAX) {
                     rollbackTo(mark);
                     next = 0;
                 }
-                awaitUpgrade(read.tag());
+                awaitUpgrade(key.tag(), key.mode());
             }
         }
     }
 
-    /// Waits for a schema change that has passed a READ lock. If that change also waits for this session, the lock comes too
-    /// late: this transaction has written nothing, so it fails and the change goes on.
-    private void awaitUpgrade(LockTag tag) {
-        isUpgrading = true;
+    /// Waits for a schema change that has passed a reader's lock. If that change also waits for this session, the lock comes too
+    /// late: this transaction fails, and the change goes on.
+    private void awaitUpgrade(LockTag tag, TableLockMode mode) {
         try {
-            lock(tag, TableLockMode.ACCESS_SHARE, Scope.TRANSACTION);
+            lock(tag, mode, Scope.TRANSACTION);
         } catch (QuorateException error) {
             if (error.code() != ErrorCode.DEADLOCK_DETECTED) {
                 throw error;
@@ -271,15 +331,13 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
                                     + tag.describe()
                                     + ", and an open change of that relation waits for the transaction.")
                     .withHint("Run the transaction again.");
-        } finally {
-            isUpgrading = false;
         }
     }
 
     /// Whether [#upgradeReads] may have to wait. Asks no other node.
     public boolean hasContendedRead() {
         for (Hold hold : ofTransaction) {
-            if (hold.claim.mode() == TableLockMode.READ
+            if (hold.claim.mode().isOfReader()
                     && isContended(hold.claim.tag(), TableLockMode.ACCESS_SHARE)) {
                 return true;
             }
@@ -301,7 +359,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     /// Waits until the sessions that hold a conflicting lock now have released it. Blocks nobody.
     public void awaitHolders(LockTag tag, TableLockMode mode) {
-        while (await(request(tag, mode, Claim.State.OBSERVING)) instanceof Outcome.Lost) {
+        while (await(request(tag, mode, Claim.State.OBSERVING), 0) instanceof Outcome.Lost) {
             requireHeld();
         }
     }
@@ -387,9 +445,13 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         Hold hold = holdOf(tag, mode);
         while (hold == null) {
             LocalClaim claim = request(tag, mode, state);
-            switch (claim.isLocal() ? new Outcome.Granted() : await(claim)) {
+            switch (claim.isLocal() ? new Outcome.Granted() : await(claim, boundOf(mode, state))) {
                 case Outcome.Granted() -> hold = adopt(claim);
                 case Outcome.Refused _ -> {
+                    if (state != Claim.State.TRYING) {
+                        // The wait has reached its bound, so the host still has the request.
+                        release(List.of(claim));
+                    }
                     return false;
                 }
                 case Outcome.Lost() -> requireHeld();
@@ -397,6 +459,15 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         }
         extend(hold, scope);
         return true;
+    }
+
+    /// Returns the bound of a wait in nanoseconds, or 0 for none. A delegate has none, since it
+    /// leaves the whole wait to its gateway.
+    private long boundOf(TableLockMode mode, Claim.State state) {
+        boolean isBounded =
+                state == Claim.State.AWAITING_READERS
+                        || (state == Claim.State.WAITING && mode == TableLockMode.TIMED_SHARE);
+        return isBounded && !isDelegate ? Math.max(1, readerWaitNanos.getAsLong()) : 0;
     }
 
     private @Nullable Hold holdOf(LockTag tag, TableLockMode mode) {
@@ -414,10 +485,10 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         return claim;
     }
 
-    private Outcome await(LocalClaim request) {
+    private Outcome await(LocalClaim request, long boundNanos) {
         boolean isDecided = false;
         try (LockWaiter waiter = newWaiter()) {
-            Outcome outcome = waiter.await(request);
+            Outcome outcome = waiter.await(request, boundNanos);
             isDecided = true;
             return outcome;
         } catch (QuorateException error) {
@@ -431,12 +502,12 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     }
 
     private static Outcome outcomeOf(LocalClaim claim, LockWaiter waiter) {
-        return claim.isLocal() ? new Outcome.Granted() : waiter.await(claim);
+        return claim.isLocal() ? new Outcome.Granted() : waiter.await(claim, 0);
     }
 
     private LockWaiter newWaiter() {
-        // A waiter without a start is the victim of its cycle. An upgrade needs none, since it
-        // precedes all row locks.
+        // A waiter without a start is the victim of its cycle. The first write's upgrade needs
+        // none, since it precedes all row locks.
         Timestamp start = isUpgrading ? null : transactionStart();
         Waiter waiter = new Waiter(processId, start == null ? List.of() : List.of(start));
         return new LockWaiter(
@@ -447,7 +518,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private Hold adopt(LocalClaim claim) {
         Hold hold = holds.computeIfAbsent(new Key(claim.tag(), claim.mode()), _ -> new Hold(claim));
         hold.claim = claim;
-        if (claim.mode() != TableLockMode.READ) {
+        if (!claim.mode().isOfReader()) {
             Fence fence = fenceOf(claim);
             // An older lease is a lost one, and has to stay visible.
             if (fence.holds++ == 0) {
@@ -659,7 +730,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
                 holds.remove(new Key(claim.tag(), claim.mode()));
                 gone.add(claim);
                 Fence fence = fenceOf(claim);
-                if (claim.mode() != TableLockMode.READ && --fence.holds == 0) {
+                if (!claim.mode().isOfReader() && --fence.holds == 0) {
                     fence.lease = null;
                 }
             }

@@ -106,9 +106,6 @@ public final class PlFunction {
                         PlFunction.class,
                         source.length(),
                         () -> new PlFunction(part.procedure()));
-        if (function.program.hasWrite()) {
-            runner.expectWrite();
-        }
         try (Activation activation = new Activation(function, runner)) {
             activation.restore(part.variables());
             Results results = new Results(activation, function.header().result(), null);
@@ -137,9 +134,6 @@ public final class PlFunction {
             BodyRunner runner,
             @Nullable Object[] arguments,
             @Nullable Consumer<@Nullable Object> set) {
-        if (program.hasWrite()) {
-            runner.expectWrite();
-        }
         if (program.needsSession()) {
             runner.expectSessionUse();
         }

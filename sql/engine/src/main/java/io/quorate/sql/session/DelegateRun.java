@@ -168,6 +168,7 @@ final class DelegateRun {
 
     ForwardReply run() {
         transactions.starter().delegateTo(this::begin);
+        transactions.guard().readLocks().setRole(request.scope() instanceof InLeaf ? ReadLocks.Role.LEAF : ReadLocks.Role.WHOLE);
         transactions
                 .clock()
                 .follow(

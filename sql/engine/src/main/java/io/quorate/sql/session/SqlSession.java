@@ -141,6 +141,7 @@ public final class SqlSession
                 new TransactionTimeout(
                         services.env(), login.client(), session.settings(), transactions.block());
         transactions.completion().addListener(transactionTimeout);
+        transactions.locks().boundReaderWaits(this::ddlReadWaitNanos);
         activity =
                 new Activity(
                         clock,
@@ -437,6 +438,11 @@ public final class SqlSession
     }
 
     // Requests and their ends.
+
+    private long ddlReadWaitNanos() {
+        long leftNanos = Math.min(parts.cancels().leftNanos(), transactionTimeout.leftNanos());
+        return session.settings().forStatements().ddlReadWaitNanos(leftNanos);
+    }
 
     private void noteStatement(String sql) {
         if (recorder != null) {

@@ -116,6 +116,11 @@ public final class CompiledPlan {
         return evaluators.callsVolatileRoutine();
     }
 
+    /// Whether it calls a volatile routine, or a volatile built-in function such as `setval`.
+    public boolean callsVolatileFunction() {
+        return evaluators.callsVolatileFunction() || evaluators.callsVolatileRoutine();
+    }
+
     /// Whether a volatile routine can run, also as a trigger or through a stable function. It reads later snapshots than the
     /// statement, so the statement cannot leave its row locks to its commit.
     public boolean mayRunVolatileRoutine() {

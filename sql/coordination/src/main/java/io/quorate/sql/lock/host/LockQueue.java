@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The holders of one lock and the requests for it, with PostgreSQL's rules. A request waits for conflicting holders
 /// and behind conflicting requests. A session that blocks a request goes ahead of it.
+///
+/// A schema change may [pass][Claim#passedModes] the locks of readers.
 final class LockQueue {
     final LockTag tag;
 
@@ -37,7 +39,21 @@ final class LockQueue {
         }
 
         TableLockMode mode() {
-            return claim.mode();
+            return claim.mode() == TableLockMode.TIMED_SHARE && member.isPassed(claim.session())
+                    ? TableLockMode.READ
+                    : claim.mode();
+        }
+
+        /// Returns the modes for which this request waits.
+        private int awaitedModes() {
+            return mode().conflicts() & ~claim.passedModes();
+        }
+
+        /// Whether a request that waits for this holder would rather go on than deadlock.
+        boolean givesWayTo(Entry request) {
+            return request.mode() == TableLockMode.ALTER
+                    ? mode() == TableLockMode.TIMED_SHARE || mode() == TableLockMode.YIELDING_SHARE
+                    : request.mode() == TableLockMode.TIMED_SHARE && mode() == TableLockMode.ALTER;
         }
 
         /// A restarted node uses its process ids again, so the lease is part of a session's identity.
@@ -46,7 +62,7 @@ final class LockQueue {
         }
 
         private boolean blocks(Entry request) {
-            return mode().conflictsWith(request.mode()) && !hasSessionOf(request);
+            return (request.awaitedModes() & mode().bit()) != 0 && !hasSessionOf(request);
         }
 
         private boolean isObserver() {
@@ -92,6 +108,7 @@ final class LockQueue {
     }
 
     void remove(Entry entry) {
+        entry.member.passed.remove(entry);
         if (!holders.remove(entry)) {
             waiters.remove(entry);
         }
@@ -124,23 +141,54 @@ final class LockQueue {
     ///
     /// @param knowsWeakHolders whether all nodes have seen the mark
     /// @param decided told of each member that has a new decision
-    void decide(boolean knowsWeakHolders, Consumer<Member> decided) {
+    /// @return whether a schema change has passed a reader, which changes the reader's other locks
+    boolean decide(boolean knowsWeakHolders, Consumer<Member> decided) {
         List<Entry> remaining = new ArrayList<>();
         int ahead = 0;
+        boolean areReadersHeldBack = false;
+        boolean hasPassedReader = false;
         for (Entry request : waiters) {
-            int conflicts = request.mode().conflicts();
+            int conflicts = request.awaitedModes();
             boolean isCertain = knowsWeakHolders || (conflicts & TableLockMode.WEAK) == 0;
-            Decision decision = decide(request, isCertain, (conflicts & ahead) != 0, remaining);
+            boolean isBehind =
+                    (conflicts & ahead) != 0
+                            || (areReadersHeldBack && request.mode() == TableLockMode.TIMED_SHARE);
+            Decision decision = decide(request, isCertain, isBehind, remaining);
             if (decision != null) {
                 request.member.decisions.put(decision.claim(), decision);
                 decided.accept(request.member);
+                hasPassedReader |= decision.isGranted() && passReaders(request);
             } else {
                 remaining.add(request);
-                ahead |= request.isObserver() ? 0 : request.mode().bit();
+                if (awaitsReader(request)) {
+                    areReadersHeldBack = true;
+                } else if (!request.isObserver()) {
+                    ahead |= request.mode().bit();
+                }
             }
         }
         waiters.clear();
         waiters.addAll(remaining);
+        return hasPassedReader;
+    }
+
+    private boolean awaitsReader(Entry request) {
+        return request.claim.state() == State.AWAITING_READERS && !readersBeside(request).isEmpty();
+    }
+
+    /// Records the readers that a granted request has passed. False if there are none.
+    private boolean passReaders(Entry granted) {
+        List<Entry> readers =
+                granted.mode() == TableLockMode.ALTER ? readersBeside(granted) : List.of();
+        readers.forEach(reader -> reader.member.passed.add(reader));
+        return !readers.isEmpty();
+    }
+
+    private List<Entry> readersBeside(Entry request) {
+        return holders.stream()
+                .filter(holder ->
+                        holder.mode() == TableLockMode.TIMED_SHARE && !holder.hasSessionOf(request))
+                .toList();
     }
 
     /// @param isCertain whether all conflicting holders are known
@@ -203,6 +251,7 @@ final class LockQueue {
         for (Entry other : waiters.subList(0, waiters.indexOf(request)).reversed()) {
             if (!other.isObserver()
                     && other.blocks(request)
+                    && (request.mode() == TableLockMode.TIMED_SHARE || !awaitsReader(other))
                     && (all || (modes & other.mode().bit()) == 0)) {
                 found.add(other);
                 modes |= other.mode().bit();

@@ -175,8 +175,7 @@ final class LockTable {
                 if (request.claim.session() == session && !isSuperseded(request.member)) {
                     queue.holdersAgainst(request).stream()
                             .filter(holder -> !isSuperseded(holder.member))
-                            .forEach(
-                                    each -> blockers.add(new Blocker.Holder(each.claim.session())));
+                            .forEach(holder -> blockers.add(blockerOf(holder, request)));
                     queue.requestsAgainst(request, wholeQueue).stream()
                             .filter(ahead -> !isSuperseded(ahead.member))
                             .forEach(
@@ -185,6 +184,13 @@ final class LockTable {
             }
         }
         return List.copyOf(blockers);
+    }
+
+    /// A holder that gives way counts as a place in a queue: the deadlock detector then tells the
+    /// waiter to go on, and chooses no victim.
+    private static Blocker blockerOf(Entry holder, Entry request) {
+        int session = holder.claim.session();
+        return holder.givesWayTo(request) ? new Blocker.Queued(session) : new Blocker.Holder(session);
     }
 
     /// The nodes for which there is news since the last call.
@@ -256,10 +262,11 @@ final class LockTable {
 
     private void decide(LockQueue queue) {
         updateMark(queue);
+        boolean hasPassedReader = false;
         if (members.values().stream().allMatch(member -> member.isKnown)) {
             boolean isMarkSeen =
                     members.values().stream().allMatch(each -> each.marksSeen >= queue.markedAt);
-            queue.decide(isMarkSeen, member -> toWake.add(member.lease.node()));
+            hasPassedReader = queue.decide(isMarkSeen, member -> toWake.add(member.lease.node()));
             updateMark(queue);
         }
         if (queue.waiters().isEmpty()) {
@@ -269,6 +276,9 @@ final class LockTable {
         }
         if (queue.isEmpty()) {
             queues.remove(queue.tag);
+        }
+        if (hasPassedReader) {
+            List.copyOf(contended).forEach(this::decide);
         }
     }
 

@@ -17,6 +17,21 @@ public record Claim(long id, @Fixed int session, TableLockMode mode, State state
         /// To be refused instead of waiting for anybody.
         TRYING,
         /// Waits until the present conflicting holders are gone, blocks nobody and never holds the lock.
-        OBSERVING
+        OBSERVING,
+        /// A request for [TableLockMode#ALTER] that also waits for [TableLockMode#TIMED_SHARE].
+        /// While such a lock is held, only further readers queue behind the request.
+        AWAITING_READERS
+    }
+
+    /// Returns the conflicting modes for which this request does not wait.
+    public int passedModes() {
+        if (mode != TableLockMode.ALTER) {
+            return 0;
+        }
+        return switch (state) {
+            case WAITING -> TableLockMode.TIMED_SHARE.bit();
+            case OVERTAKING -> TableLockMode.TIMED_SHARE.bit() | TableLockMode.YIELDING_SHARE.bit();
+            case HELD, TRYING, OBSERVING, AWAITING_READERS -> 0;
+        };
     }
 }

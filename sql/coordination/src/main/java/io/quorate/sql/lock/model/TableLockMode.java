@@ -1,23 +1,29 @@
 package io.quorate.sql.lock.model;
 
-/// PostgreSQL's lock modes, and two of our own that let queries run during a schema change. Advisory locks use
-/// [#SHARE] and [#EXCLUSIVE]. The ordinals are sent between nodes.
+/// PostgreSQL's lock modes, and four of our own that say how long readers and schema changes wait
+/// for each other. Advisory locks use [#SHARE] and [#EXCLUSIVE]. The ordinals are sent between nodes.
 public enum TableLockMode {
-    /// What a query takes until its transaction writes: as [#ACCESS_SHARE], but compatible with [#ALTER].
-    READ("AccessShareLock", "........#."),
-    ACCESS_SHARE("AccessShareLock", "........##"),
-    ROW_SHARE("RowShareLock", ".......###"),
-    ROW_EXCLUSIVE("RowExclusiveLock", ".....#####"),
-    SHARE_UPDATE_EXCLUSIVE("ShareUpdateExclusiveLock", "....######"),
-    SHARE("ShareLock", "...##.####"),
-    SHARE_ROW_EXCLUSIVE("ShareRowExclusiveLock", "...#######"),
-    EXCLUSIVE("ExclusiveLock", "..########"),
-    ACCESS_EXCLUSIVE("AccessExclusiveLock", "##########"),
+    /// What a reader takes that cannot write: as [#ACCESS_SHARE], but compatible with [#ALTER].
+    READ("AccessShareLock", "........#..."),
+    ACCESS_SHARE("AccessShareLock", "........##.."),
+    ROW_SHARE("RowShareLock", ".......###.."),
+    ROW_EXCLUSIVE("RowExclusiveLock", ".....#####.."),
+    SHARE_UPDATE_EXCLUSIVE("ShareUpdateExclusiveLock", "....######.."),
+    SHARE("ShareLock", "...##.####.."),
+    SHARE_ROW_EXCLUSIVE("ShareRowExclusiveLock", "...#######.."),
+    EXCLUSIVE("ExclusiveLock", "..########.."),
+    ACCESS_EXCLUSIVE("AccessExclusiveLock", "############"),
     /// What a schema change takes: as [#ACCESS_EXCLUSIVE], but compatible with [#READ].
-    ALTER("AccessExclusiveLock", ".#########");
+    ALTER("AccessExclusiveLock", ".###########"),
+    /// What a reader takes that may still write: as [#ACCESS_SHARE], but it and [#ALTER] wait for
+    /// each other only for a limited time, and not in a deadlock. Then it counts as [#READ].
+    TIMED_SHARE("AccessShareLock", "........##.."),
+    /// What the first write makes of a [#TIMED_SHARE] for which a schema change already waits: as
+    /// [#ACCESS_SHARE], but [#ALTER] passes it in a deadlock.
+    YIELDING_SHARE("AccessShareLock", "........##..");
 
     /// The bits of the modes that [#isWeak].
-    public static final int WEAK = 0b1111;
+    public static final int WEAK = 0b1100_0000_1111;
 
     private final String label;
     private final int conflicts;
@@ -48,8 +54,10 @@ public enum TableLockMode {
         return conflicts;
     }
 
-    public boolean conflictsWith(TableLockMode other) {
-        return (conflicts & other.bit()) != 0;
+    /// Whether it is the mode of a transaction that has not written. Such a transaction reads a
+    /// snapshot, and is correct without its lock.
+    public boolean isOfReader() {
+        return this == READ || this == TIMED_SHARE;
     }
 
     /// Whether it is one of the modes of ordinary statements, no two of which conflict.

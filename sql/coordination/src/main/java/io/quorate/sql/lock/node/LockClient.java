@@ -191,7 +191,13 @@ public final class LockClient {
 
     /// Lets a request pass those ahead of it.
     public void overtake(LocalClaim claim) {
-        claims.overtake(claim);
+        claims.changeState(claim, Claim.State.WAITING, Claim.State.OVERTAKING);
+        flush();
+    }
+
+    /// Lets the request of a schema change pass the transactions that have only read.
+    public void passReaders(LocalClaim claim) {
+        claims.changeState(claim, Claim.State.AWAITING_READERS, Claim.State.WAITING);
         flush();
     }
 

@@ -225,10 +225,11 @@ final class NodeClaims {
         run(() -> gone.forEach(claim -> lingering.put(claim, last)));
     }
 
-    void overtake(LocalClaim claim) {
+    /// Changes how a request waits, unless it has been decided.
+    void changeState(LocalClaim claim, Claim.State from, Claim.State to) {
         run(() -> {
-            if (claim.state == Claim.State.WAITING) {
-                claim.state = Claim.State.OVERTAKING;
+            if (claim.state == from) {
+                claim.state = to;
                 changed(claim.tag());
             }
         });

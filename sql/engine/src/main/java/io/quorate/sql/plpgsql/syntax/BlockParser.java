@@ -52,7 +52,6 @@ final class BlockParser {
                 predefined,
                 precedence,
                 source.fragments(),
-                source.hasWrite(),
                 source.needsSession());
     }
 

@@ -39,9 +39,6 @@ final class Fragments {
 
     Fragment.Sql statementOf(String text) {
         Statement tree = Parser.parseStatement(text);
-        if (BodyRunner.isWrite(tree)) {
-            source.noteWrite();
-        }
         if (BodyRunner.needsSession(tree)) {
             source.noteSessionUse();
         }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// @param predefined by name, the variables that it does not declare, such as `found`
 /// @param precedence null unless `#variable_conflict` sets it
 /// @param fragments how many [Fragment]s it has
-/// @param hasWrite whether one of its statements changes rows or the schema
 /// @param needsSession whether one of them can run only in the client's own session
 public record Program(
         Header header,
@@ -22,7 +21,6 @@ public record Program(
         Map<String, Slot> predefined,
         Variables.@Nullable Precedence precedence,
         int fragments,
-        boolean hasWrite,
         boolean needsSession) {
     /// The variables of a trigger function, besides `new` and `old`.
     public static final List<SqlType.Field> TRIGGER_VARIABLES =

@@ -21,7 +21,6 @@ final class Source {
     private final List<Slot> slots = new ArrayList<>();
     private int at;
     private int fragments;
-    private boolean hasWrite;
     private boolean needsSession;
     private Names names;
 
@@ -226,14 +225,6 @@ final class Source {
 
     int nextFragment() {
         return fragments++;
-    }
-
-    void noteWrite() {
-        hasWrite = true;
-    }
-
-    boolean hasWrite() {
-        return hasWrite;
     }
 
     void noteSessionUse() {

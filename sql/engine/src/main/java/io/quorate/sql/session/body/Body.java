@@ -267,11 +267,6 @@ final class Body implements BodyRunner {
     }
 
     @Override
-    public void expectWrite() {
-        transactions.guard().readLocks().expectWrite();
-    }
-
-    @Override
     public void expectSessionUse() {
         // A delegate goes on, since the call may take another branch.
         if (!transactions.starter().isDelegate()) {

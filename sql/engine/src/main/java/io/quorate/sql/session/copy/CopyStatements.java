@@ -191,6 +191,7 @@ public final class CopyStatements {
     }
 
     private RowSource read(RowStatement query, StatementContext parent) {
+        session.transactions().guard().readLocks().beginClientStatement(block.standsAlone());
         StatementContext context = runner.admitChild(parent, query, false);
         Execution execution = context.start(query.planFor(context.schema()));
         return new RowSource() {

@@ -82,6 +82,7 @@ final class Batch {
         boolean isAdmitted = false;
         try {
             transactions.starter().forLeaves(schema);
+            readLocks.notePlan(statement.plan());
             isAdmitted =
                     bytes <= BYTES_MAX
                             && !statement.plan().locks().hasOnDemandMembers()

@@ -69,6 +69,9 @@ final class RoutineLeaf {
     @Nullable ForwardReply run(PolledCall call) {
         Map<Long, Integer> pinsBefore = guard.markWritten();
         boolean hasListed = transactions.writerId().beginWrite();
+        if (statement.plan() != null) {
+            guard.readLocks().notePlan(statement.plan());
+        }
         try {
             NestedTables expected = statement.withOwn(statement.call().nested());
             return tryLock(expected.writes(), expected.locks())

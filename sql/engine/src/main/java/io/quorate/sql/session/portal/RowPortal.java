@@ -15,6 +15,7 @@ import io.quorate.sql.session.runner.StatementRunner;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The portal of a statement that reads or changes rows. It runs at its first execution.
@@ -86,20 +87,22 @@ public final class RowPortal implements QueryPortal {
     private void beginAndFetch(int rowsMax, RowSink sink) {
         Forwarding elsewhere = forwarding.apply(Math.max(0, rowsMax));
         try {
-            for (boolean isFirst = true; ; isFirst = false) {
+            Supplier<StatementResult> run = () -> runner.run(statement, rowsMax > 0, elsewhere);
+            while (true) {
                 try {
-                    begin(
-                            isFirst
-                                    ? runner.run(statement, rowsMax > 0, elsewhere)
-                                    : runner.forwardOrRun(statement, elsewhere));
+                    begin(run.get());
                     fetch(rowsMax, sink, elsewhere);
                     return;
                 } catch (QuorateException error) {
-                    if (Restart.of(error) != Restart.NEEDS_LEADER || elsewhere == Forwarding.NONE) {
+                    close();
+                    if (Restart.of(error) == Restart.NEEDS_LEADER && elsewhere != Forwarding.NONE) {
+                        runner.noteRestart(error);
+                        run = () -> runner.forwardOrRun(statement, elsewhere);
+                    } else if (returnedRows == 0 && runner.undoOutdatedRead(error)) {
+                        run = () -> runner.forwardOrRun(statement, Forwarding.NONE);
+                    } else {
                         throw error;
                     }
-                    runner.noteRestart(error);
-                    close();
                 }
             }
         } finally {

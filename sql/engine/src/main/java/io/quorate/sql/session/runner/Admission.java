@@ -117,6 +117,7 @@ final class Admission {
                 return schema;
             }
             long waits = locks.waits();
+            guard.readLocks().notePlan(plan);
             if (plan.physical().writes()) {
                 guard.readLocks().beginWriting();
             }

@@ -104,7 +104,7 @@ public final class StatementRunner {
     public StatementResult run(RowStatement statement, boolean inParts, Forwarding forwarding) {
         Cancellation.check();
         block.requireUsable();
-        beginLocks();
+        beginLocks(block.standsAlone() || guard.readLocks().runsWhole());
         statement.noteIf(block.takeStandsAlone(), Fact.STANDS_ALONE);
         statement.noteIf(inParts, Fact.FETCHED_IN_PARTS);
         starter.refreshSchema();
@@ -121,9 +121,39 @@ public final class StatementRunner {
             return forwarded;
         }
         Schema schema = visibleSchema.schema();
-        PhysicalPlan physical = statement.planFor(schema).physical();
+        CompiledPlan plan = statement.planFor(schema);
+        PhysicalPlan physical = plan.physical();
         visibleSchema.requireWritable(physical, physical.kind().name());
+        if (plan.mayRunVolatileRoutine() && !physical.writes() && !block.isInRoutine()) {
+            guard.readLocks().allowRestart(transactions.undo());
+        }
         return runHere(statement, schema);
+    }
+
+    /// Runs a DO or CALL, again after [Restart#OUTDATED_READ].
+    public <T> T runRoutine(Supplier<T> statement) {
+        while (true) {
+            if (!block.isInRoutine()) {
+                guard.readLocks().allowRestart(transactions.undo());
+            }
+            try {
+                return statement.get();
+            } catch (QuorateException error) {
+                if (!undoOutdatedRead(error)) {
+                    throw error;
+                }
+            }
+        }
+    }
+
+    /// Undoes the client's statement after [Restart#OUTDATED_READ]. False if the error stands.
+    public boolean undoOutdatedRead(QuorateException error) {
+        if (block.isInRoutine() || !guard.readLocks().undoAfter(error)) {
+            return false;
+        }
+        noteRestart(error);
+        Cancellation.check();
+        return true;
     }
 
     /// Follows the statement's route. If that is closed, it notes so and follows the next.
@@ -237,7 +267,7 @@ public final class StatementRunner {
 
     /// Begins a statement that has no plan of its own.
     public StatementContext beginUtility() {
-        beginLocks();
+        beginLocks(false);
         return new StatementContext(functions, workspaces, null, visibleSchema.schema(), null);
     }
 
@@ -428,6 +458,7 @@ public final class StatementRunner {
     public void runBeforeStatement(RowStatement query, Consumer<StatementContext> work) {
         StatementContext parent = beginUtility();
         if (block.isFresh()) {
+            guard.readLocks().beginClientStatement(true);
             Admission.TransactionSource ownTransaction =
                     new Admission.TransactionSource() {
                         @Override
@@ -532,10 +563,12 @@ public final class StatementRunner {
     // The steps.
 
     /// A retry of the client's statement also releases the session locks that its routines took.
-    private void beginLocks() {
+    ///
+    /// @param isOnlyPlan whether the transaction consists of one planned statement
+    private void beginLocks(boolean isOnlyPlan) {
         if (!block.isInRoutine()) {
             transactions.locks().beginStatement();
-            guard.beginClientStatement();
+            guard.beginClientStatement(isOnlyPlan);
         }
     }
 

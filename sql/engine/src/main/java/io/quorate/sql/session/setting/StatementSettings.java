@@ -3,6 +3,7 @@ package io.quorate.sql.session.setting;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /// The parsed values of the settings that every statement reads. A timeout of 0 means none.
@@ -11,6 +12,7 @@ public record StatementSettings(
         long timeoutMillis,
         long transactionTimeoutMillis,
         long lockTimeoutMillis,
+        long ddlReadWaitMillis,
         long idleSessionMillis,
         long idleTransactionMillis,
         long workBytes,
@@ -41,6 +43,7 @@ public record StatementSettings(
                 millis(value.apply("statement_timeout")),
                 millis(value.apply("transaction_timeout")),
                 millis(value.apply("lock_timeout")),
+                millis(value.apply("ddl_read_wait")),
                 millis(value.apply("idle_session_timeout")),
                 millis(value.apply("idle_in_transaction_session_timeout")),
                 SettingCatalog.WORK_MEMORY.amount(value.apply("work_mem")) * 1024,
@@ -60,6 +63,21 @@ public record StatementSettings(
                 SettingCatalog.STALENESS.amount(value.apply("max_staleness")),
                 value.apply("statement_forwarding").equals("on"),
                 value.apply("tracing").equals("on"));
+    }
+
+    /// Returns how long a reader and a schema change may wait for each other from now on. The wait
+    /// takes at most half of what a timeout leaves, so that it causes no error.
+    ///
+    /// @param leftNanos until the running statement or transaction times out
+    public long ddlReadWaitNanos(long leftNanos) {
+        long nanos = Math.min(TimeUnit.MILLISECONDS.toNanos(ddlReadWaitMillis), leftNanos / 2);
+        // The other side may be an idle connection of the same program, with the same settings.
+        for (long millis : new long[] {lockTimeoutMillis, idleTransactionMillis}) {
+            if (millis > 0) {
+                nanos = Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(millis) / 2);
+            }
+        }
+        return nanos;
     }
 
     /// -1 for no limit.

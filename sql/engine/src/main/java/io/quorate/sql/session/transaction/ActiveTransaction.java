@@ -68,6 +68,11 @@ public final class ActiveTransaction {
         return snapshot == Snapshot.AS_OF || settings.forStatements().isReadOnly();
     }
 
+    /// Whether `ddl_read_wait` lets the transaction's reads wait for schema changes.
+    boolean awaitsSchemaChanges() {
+        return settings.forStatements().ddlReadWaitMillis() > 0;
+    }
+
     public Isolation isolation() {
         Isolation chosen = settings.forStatements().isolation();
         return snapshot == Snapshot.AS_OF && chosen == Isolation.READ_COMMITTED

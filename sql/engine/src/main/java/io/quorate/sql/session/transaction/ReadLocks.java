@@ -10,11 +10,14 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.txn.api.Isolation;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -22,9 +25,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses the locks on the tables and views that a transaction reads.
 ///
-/// Until it writes, a transaction takes [TableLockMode#READ], which does not conflict with schema changes. Its first write
-/// upgrades those locks to ACCESS SHARE, and fails if a schema change has meanwhile outdated what it read. Later reads take
-/// ACCESS SHARE at once, as in PostgreSQL.
+/// | The transaction | Takes | And a schema change |
+/// |---|---|---|
+/// | Cannot write: it is READ ONLY, or one query without a volatile function | READ | Ignores it |
+/// | May still write | TIMED_SHARE | Waits for it and makes it wait, up to `ddl_read_wait` |
+/// | Has written | ACCESS SHARE | Waits for it and makes it wait, as in PostgreSQL |
+///
+/// Safety does not rest on the timed wait. The first write upgrades the locks of the earlier reads,
+/// and fails if a schema change has meanwhile outdated one of those reads.
+///
+/// A change that already waits at the first write may hold what the transaction needs next. So the
+/// lock in its way becomes YIELDING_SHARE, which the change passes in a deadlock, and the commit
+/// repeats the upgrade and the check for that lock.
 public final class ReadLocks {
     private final SchemaManager schemas;
     private final SessionLocks locks;
@@ -36,8 +48,30 @@ public final class ReadLocks {
 
     private boolean isWriter;
 
-    /// Whether the client's statement has called a routine that contains a write.
-    private boolean expectsWrite;
+    /// Whether the transaction holds or has held a YIELDING_SHARE lock.
+    private boolean hasYieldingLock;
+
+    /// Whether the client's statement is the whole transaction, and has no volatile function so far.
+    private boolean isPlainQuery;
+
+    /// Whether the transaction has given up a wait for a schema change. It then waits for no other.
+    private boolean hasGivenUp;
+
+    private Role role = Role.SESSION;
+
+    /// Where the client's statement began; null unless it may [run again][#allowRestart].
+    private @Nullable RestartPoint restartPoint;
+
+    private record RestartPoint(int reads, int locks, UndoLog.Mark state) {}
+
+    /// Whose statements the session runs.
+    public enum Role {
+        SESSION,
+        /// Those of another session's transaction, which holds the locks that count.
+        LEAF,
+        /// One statement of another session, with its commit.
+        WHOLE
+    }
 
     ReadLocks(SchemaManager schemas, SessionLocks locks, ActiveTransaction active, long database) {
         this.schemas = schemas;
@@ -49,15 +83,39 @@ public final class ReadLocks {
     /// The mode in which the transaction takes a lock of a plan. Under its own exclusive lock ACCESS SHARE would add nothing
     /// but a round trip.
     public TableLockMode modeOf(Lock lock) {
-        if (lock.mode() != TableLockMode.READ || !(isWriter || expectsWrite)) {
+        if (lock.mode() != TableLockMode.READ || !(isWriter || takesTimedLocks())) {
             return lock.mode();
         }
         LockTag tag = lock.tag();
-        return !locks.holds(tag, TableLockMode.ACCESS_SHARE)
+        if (hasYieldingLock && locks.holds(tag, TableLockMode.YIELDING_SHARE)) {
+            return TableLockMode.YIELDING_SHARE;
+        }
+        TableLockMode shared = isWriter ? TableLockMode.ACCESS_SHARE : TableLockMode.TIMED_SHARE;
+        return !locks.holds(tag, shared)
                         && (locks.holds(tag, TableLockMode.ALTER)
                                 || locks.holds(tag, TableLockMode.ACCESS_EXCLUSIVE))
                 ? TableLockMode.READ
-                : TableLockMode.ACCESS_SHARE;
+                : shared;
+    }
+
+    private boolean takesTimedLocks() {
+        return !isPlainQuery
+                && !hasGivenUp
+                && role != Role.LEAF
+                && !active.isReadOnly()
+                && active.awaitsSchemaChanges()
+                && locks.hasTimedLocks();
+    }
+
+    /// Waits for a lock of a plan.
+    void lock(Lock lock) {
+        TableLockMode mode = modeOf(lock);
+        if (mode != TableLockMode.TIMED_SHARE) {
+            locks.lock(lock.tag(), mode, SessionLocks.Scope.TRANSACTION);
+        } else if (!locks.lockTimed(lock.tag())) {
+            hasGivenUp = true;
+            locks.lock(lock.tag(), TableLockMode.READ, SessionLocks.Scope.TRANSACTION);
+        }
     }
 
     /// Takes the locks of a forwarded statement. False at the first contended table, which is left to the gateway's own run, so that
@@ -75,16 +133,55 @@ public final class ReadLocks {
 
     /// The lock of a plan that a held lock stands for.
     public static Lock asPlanned(long relation, TableLockMode held) {
-        return new Lock(relation, held == TableLockMode.ACCESS_SHARE ? TableLockMode.READ : held);
+        boolean isOfRead =
+                held.isOfReader()
+                        || held == TableLockMode.ACCESS_SHARE
+                        || held == TableLockMode.YIELDING_SHARE;
+        return new Lock(relation, isOfRead ? TableLockMode.READ : held);
     }
 
-    /// Makes the rest of the client's statement lock as a writer does, so that a write finds no outdated read.
-    public void expectWrite() {
-        expectsWrite = !active.isReadOnly();
+    public void setRole(Role newRole) {
+        role = newRole;
     }
 
-    void beginClientStatement() {
-        expectsWrite = false;
+    /// Begins a statement of the client.
+    ///
+    /// @param isOnlyPlan whether its transaction consists of one planned statement
+    public void beginClientStatement(boolean isOnlyPlan) {
+        isPlainQuery = isOnlyPlan;
+        restartPoint = null;
+    }
+
+    /// Lets the client's statement run again if its routines write after an outdated read of its
+    /// own. That ends with the statement, or with a COMMIT inside it.
+    public void allowRestart(UndoLog undo) {
+        if (!isWriter && !active.isReadOnly() && active.isolation() == Isolation.READ_COMMITTED) {
+            restartPoint =
+                    new RestartPoint(mark(), locks.mark(), undo.mark(UndoLog.Scope.ROW_RETRY));
+        }
+    }
+
+    /// Undoes the client's statement after [Restart#OUTDATED_READ]. False after any other error.
+    public boolean undoAfter(QuorateException error) {
+        RestartPoint point = restartPoint;
+        if (point == null || Restart.of(error) != Restart.OUTDATED_READ) {
+            return false;
+        }
+        point.state().restore();
+        locks.rollbackTo(point.locks());
+        rollbackTo(point.reads());
+        return true;
+    }
+
+    /// Whether the session runs another session's statement as a whole transaction.
+    public boolean runsWhole() {
+        return role == Role.WHOLE;
+    }
+
+    /// Notes a plan before its locks are taken. A volatile function may write, or may store what the
+    /// statement reads in a sequence.
+    public void notePlan(CompiledPlan plan) {
+        isPlainQuery &= !plan.callsVolatileFunction();
     }
 
     /// Records the reads of a statement that holds these locks, and whose snapshot has the relations of `bound`.
@@ -123,9 +220,35 @@ public final class ReadLocks {
             return;
         }
         long waits = locks.waits();
-        locks.upgradeReads(() -> requireReadsCurrent(locks.waits() != waits));
+        locks.upgradeReads(
+                tag -> tag instanceof LockTag.Relation(long oid) && earlierReads.containsKey(oid),
+                () -> requireCurrent(earlierReads.values(), locks.waits() != waits));
         isWriter = true;
-        earlierReads.clear();
+        restartPoint = null;
+        hasYieldingLock = !yieldingReads().isEmpty();
+        if (!hasYieldingLock) {
+            earlierReads.clear();
+        }
+    }
+
+    /// Throws SERIALIZATION_FAILURE if a schema change has passed a YIELDING_SHARE lock, and has
+    /// outdated its read. No change passes afterwards.
+    void beforeCommit() {
+        if (hasYieldingLock) {
+            List<Relation> reads = yieldingReads();
+            long waits = locks.waits();
+            locks.upgradeYielding(() -> requireCurrent(reads, locks.waits() != waits));
+        }
+    }
+
+    private List<Relation> yieldingReads() {
+        List<Relation> reads = new ArrayList<>(0);
+        for (Relation read : earlierReads.values()) {
+            if (locks.holds(LockTag.relation(read.oid()), TableLockMode.YIELDING_SHARE)) {
+                reads.add(read);
+            }
+        }
+        return reads;
     }
 
     /// As [#beginWriting], but returns false where that might wait.
@@ -137,17 +260,21 @@ public final class ReadLocks {
         return true;
     }
 
-    private void requireReadsCurrent(boolean hasWaited) {
-        if (earlierReads.isEmpty() && !hasWaited) {
+    private void requireCurrent(Collection<Relation> reads, boolean hasWaited) {
+        if (reads.isEmpty() && !hasWaited) {
             return;
         }
         locks.fence();
         Catalog known = schemas.catalog();
         Catalog newest = hasWaited || mayLackChange(known) ? schemas.reload() : known;
-        for (Relation read : earlierReads.values()) {
+        int earlier = 0;
+        for (Relation read : reads) {
             if (!isCurrent(read, find(newest, read.oid()))) {
-                throw outdated(read);
+                // The reads are in their order, so all outdated ones then belong to the statement.
+                boolean isOfStatement = restartPoint != null && earlier >= restartPoint.reads();
+                throw isOfStatement ? Restart.OUTDATED_READ.mark(outdated(read)) : outdated(read);
             }
+            earlier++;
         }
     }
 
@@ -222,5 +349,8 @@ public final class ReadLocks {
     void endTransaction() {
         earlierReads.clear();
         isWriter = false;
+        hasYieldingLock = false;
+        restartPoint = null;
+        hasGivenUp = false;
     }
 }

@@ -118,8 +118,9 @@ public final class SchemaGuard {
         }
     }
 
-    public void beginClientStatement() {
-        readLocks.beginClientStatement();
+    /// See [ReadLocks#beginClientStatement].
+    public void beginClientStatement(boolean isOnlyPlan) {
+        readLocks.beginClientStatement(isOnlyPlan);
         if (fixed != null) {
             fixed.forgetCalls();
         }
@@ -189,8 +190,7 @@ public final class SchemaGuard {
 
     /// Waits for a table lock.
     public void lock(NestedTables.Lock lock) {
-
-        locks.lock(lock.tag(), readLocks.modeOf(lock), SessionLocks.Scope.TRANSACTION);
+        readLocks.lock(lock);
     }
 
     /// Takes a table lock unless that means waiting for another session.

@@ -90,7 +90,8 @@ public final class PlanCompiler {
                 compiler.compiled,
                 compiler.changesSettings ? new Batching() : compiler.batching,
                 compiler.callsVolatileRoutine,
-                compiler.dependsOnTiming(),
+                compiler.hasVolatileExpression,
+                compiler.usesSessionState,
                 compiler.rowByRow.isEmpty() ? Set.of() : compiler.rowByRow);
     }
 
@@ -101,7 +102,8 @@ public final class PlanCompiler {
                 compiler.compiled,
                 new Batching(),
                 compiler.callsVolatileRoutine,
-                compiler.dependsOnTiming(),
+                compiler.hasVolatileExpression,
+                compiler.usesSessionState,
                 Set.of());
     }
 
@@ -114,7 +116,8 @@ public final class PlanCompiler {
                 compiler.compiled,
                 compiler.batching,
                 compiler.callsVolatileRoutine,
-                compiler.dependsOnTiming(),
+                compiler.hasVolatileExpression,
+                compiler.usesSessionState,
                 Set.of());
     }
 
@@ -125,12 +128,9 @@ public final class PlanCompiler {
                 compiler.compiled,
                 compiler.batching,
                 compiler.callsVolatileRoutine,
-                compiler.dependsOnTiming(),
+                compiler.hasVolatileExpression,
+                compiler.usesSessionState,
                 Set.of());
-    }
-
-    private boolean dependsOnTiming() {
-        return hasVolatileExpression || usesSessionState;
     }
 
     private void node(PlanNode node) {

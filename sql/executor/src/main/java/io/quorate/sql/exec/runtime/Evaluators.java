@@ -11,7 +11,8 @@ public final class Evaluators {
     private final IdentityHashMap<Scalar, Evaluator> compiled;
     private final Batching batching;
     private final boolean callsVolatileRoutine;
-    private final boolean dependsOnTiming;
+    private final boolean callsVolatileFunction;
+    private final boolean usesSessionState;
     private final Set<PlanNode> rowByRow;
 
     /// @param compiled must not be changed afterwards, nor `batching`
@@ -19,9 +20,11 @@ public final class Evaluators {
             IdentityHashMap<Scalar, Evaluator> compiled,
             Batching batching,
             boolean callsVolatileRoutine,
-            boolean dependsOnTiming,
+            boolean callsVolatileFunction,
+            boolean usesSessionState,
             Set<PlanNode> rowByRow) {
-        this.dependsOnTiming = dependsOnTiming;
+        this.callsVolatileFunction = callsVolatileFunction;
+        this.usesSessionState = usesSessionState;
         this.rowByRow = rowByRow;
         this.callsVolatileRoutine = callsVolatileRoutine;
         this.batching = batching;
@@ -32,9 +35,14 @@ public final class Evaluators {
         return callsVolatileRoutine;
     }
 
+    /// Whether an expression calls a volatile routine or a volatile built-in function.
+    public boolean callsVolatileFunction() {
+        return callsVolatileFunction;
+    }
+
     /// Whether it matters when rows are computed: an expression is volatile, or reads a sequence or a setting.
     public boolean dependsOnTiming() {
-        return dependsOnTiming;
+        return callsVolatileFunction || usesSessionState;
     }
 
     /// See [Run#goesRowByRow].
@@ -54,7 +62,8 @@ public final class Evaluators {
                 both,
                 batching,
                 callsVolatileRoutine || other.callsVolatileRoutine,
-                dependsOnTiming || other.dependsOnTiming,
+                callsVolatileFunction || other.callsVolatileFunction,
+                usesSessionState || other.usesSessionState,
                 rowByRow);
     }
 

@@ -1,0 +1,231 @@
+package io.quorate.tests.sim.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Readers and schema changes wait for each other only up to a bound, and that wait fails nobody.
+class ReaderWaitsTest {
+    private static final int DEFAULT_SECONDS = 30;
+
+    private final SimulatedDatabase database = new SimulatedDatabase(1);
+    private final Session migration = database.connect(0);
+    private final Session reader = database.connect(1);
+    private final Session other = database.connect(2);
+
+    @BeforeEach
+    void createTables() {
+        migration.run(
+                "BEGIN; CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0)"
+                        + "; CREATE TABLE u (id int PRIMARY KEY, n int); INSERT INTO u VALUES (1, 0)"
+                        + "; CREATE TABLE log (v int); COMMIT");
+    }
+
+    @AfterEach
+    void close() {
+        database.close();
+    }
+
+    @Test
+    void anIdleReaderDelaysOneChangeAndNoWriter() {
+        reader.run("BEGIN; TABLE t; TABLE u");
+        migration.send("ALTER TABLE t ADD x int");
+        assertThat(migration.endsWithin(Duration.ofSeconds(1))).isFalse();
+        assertThat(atOnce(other, "SET lock_timeout = 100; UPDATE t SET n = 1 RETURNING n"))
+                .isEqualTo("1");
+        assertThat(answerAfter(migration, DEFAULT_SECONDS - 1)).isEmpty();
+
+        assertThat(atOnce(migration, "ALTER TABLE t ADD y int; ALTER TABLE u ADD x int")).isEmpty();
+        assertThat(reader.ask("INSERT INTO log VALUES (1); COMMIT")).isEmpty();
+
+        // The next transaction of that session is awaited again.
+        reader.run("BEGIN; TABLE t");
+        migration.send("TRUNCATE t");
+        assertThat(answerAfter(migration, DEFAULT_SECONDS)).isEmpty();
+        assertThat(reader.ask("INSERT INTO log VALUES (1)")).isEqualTo("ERROR 40001");
+    }
+
+    @Test
+    void aQueuedReaderIsNotPassedWithTheIdleOne() {
+        reader.run("BEGIN; TABLE t");
+        migration.send("SET ddl_read_wait = '4s'; TRUNCATE t");
+        assertThat(migration.endsWithin(Duration.ofSeconds(1))).isFalse();
+        other.send("BEGIN; SELECT count(*) FROM t");
+        assertThat(answerAfter(other, 3)).isEqualTo("0");
+        assertThat(other.ask("INSERT INTO log VALUES (1); COMMIT")).isEmpty();
+    }
+
+    @Test
+    void anIdleChangeDelaysAReaderOnce() {
+        migration.run("BEGIN; TRUNCATE t; TRUNCATE u");
+        reader.send("BEGIN; SELECT count(*) FROM t");
+        assertThat(answerAfter(reader, DEFAULT_SECONDS)).isEqualTo("1");
+        assertThat(atOnce(reader, "SELECT count(*) FROM u; COMMIT")).isEmpty();
+    }
+
+    @Test
+    void aTimeoutShortensTheWaitAndFailsNeitherSide() {
+        for (String timeout :
+                List.of(
+                        "lock_timeout",
+                        "statement_timeout",
+                        "transaction_timeout",
+                        "idle_in_transaction_session_timeout")) {
+            reader.run("BEGIN; TABLE t");
+            migration.send("SET " + timeout + " = '8s'; BEGIN; TRUNCATE t");
+            assertThat(answerAfter(migration, 4)).as(timeout).isEmpty();
+            migration.run("COMMIT; RESET ALL; BEGIN; TRUNCATE t");
+            reader.send("COMMIT; SET " + timeout + " = '8s'; BEGIN; SELECT count(*) FROM t");
+            assertThat(answerAfter(reader, 4)).as(timeout).isEqualTo("0");
+            reader.run("COMMIT; RESET ALL");
+            migration.run("COMMIT");
+        }
+    }
+
+    @Test
+    void theShortestLockTimeoutFailsNeitherSide() {
+        reader.run("BEGIN; TABLE t");
+        assertThat(atOnce(migration, "SET lock_timeout = 1; BEGIN; TRUNCATE t")).isEmpty();
+        assertThat(atOnce(other, "SET lock_timeout = 1; BEGIN; SELECT count(*) FROM t"))
+                .isEqualTo("1");
+    }
+
+    @Test
+    void otherLocksOutlastTheBound() {
+        other.run("BEGIN; LOCK t");
+        reader.send("SET lock_timeout = '8s'; BEGIN; TABLE t");
+        assertThat(answerAfter(reader, 8)).isEqualTo("ERROR 55P03");
+
+        other.run("ROLLBACK; BEGIN; TABLE t; INSERT INTO log VALUES (1)");
+        migration.send("SET lock_timeout = '8s'; TRUNCATE t");
+        assertThat(answerAfter(migration, 8)).isEqualTo("ERROR 55P03");
+    }
+
+    @Test
+    void zeroTurnsTheWaitOff() {
+        reader.run("BEGIN; TABLE t");
+        assertThat(atOnce(migration, "SET ddl_read_wait = 0; BEGIN; TRUNCATE t")).isEmpty();
+        assertThat(atOnce(other, "SET ddl_read_wait = 0; BEGIN; SELECT count(*) FROM t"))
+                .isEqualTo("1");
+    }
+
+    @Test
+    void anOptimisticReaderIsAwaited() {
+        reader.run("SET transaction_mode = optimistic; BEGIN; SELECT count(*) FROM t");
+        migration.send("TRUNCATE t");
+        assertThat(migration.endsWithin(Duration.ofSeconds(5))).isFalse();
+        assertThat(atOnce(reader, "INSERT INTO log VALUES (1); COMMIT")).isEmpty();
+        assertThat(migration.answer()).isEmpty();
+    }
+
+    @Test
+    void aRoutineThatHasGivenUpRunsAgainBeforeItWrites() {
+        migration.run(
+                "CREATE FUNCTION put() RETURNS int LANGUAGE plpgsql AS"
+                        + " 'DECLARE k int := (SELECT max(id) FROM t);"
+                        + "BEGIN INSERT INTO log VALUES (k);RETURN k;END'");
+        migration.run("BEGIN; TRUNCATE t; INSERT INTO t VALUES (500, 0)");
+        Session third = database.connect(0);
+        reader.send("BEGIN; TABLE u; SELECT put()");
+        other.send(
+                "DO 'DECLARE c CURSOR FOR TABLE t;"
+                        + "BEGIN FOR r IN c LOOP INSERT INTO log VALUES (r.id);END LOOP;END'");
+        third.send("SELECT put() FROM t");
+        assertThat(reader.endsWithin(Duration.ofSeconds(2 * DEFAULT_SECONDS + 5))).isFalse();
+        migration.run("COMMIT");
+
+        assertThat(reader.answer()).isEqualTo("500");
+        assertThat(other.answer()).isEmpty();
+        assertThat(third.answer()).isEqualTo("500");
+        assertThat(reader.ask("COMMIT; TABLE log")).isEqualTo("500, 500, 500");
+    }
+
+    @Test
+    void aProcedureThatHasCommittedDoesNotRunAgain() {
+        migration.run("BEGIN; TRUNCATE t");
+        reader.send(
+                "SET ddl_read_wait = '1s'; DO 'BEGIN INSERT INTO log VALUES (1);COMMIT;"
+                        + "PERFORM FROM t;INSERT INTO log VALUES (2);END'");
+        assertThat(reader.endsWithin(Duration.ofSeconds(5))).isFalse();
+        migration.run("COMMIT");
+        assertThat(reader.answer()).isEqualTo("ERROR 40001");
+        assertThat(reader.ask("TABLE log")).isEqualTo("1");
+    }
+
+    @Test
+    void aCycleOfReadsFailsNobody() {
+        beginCycle("ALTER TABLE u ADD x int", "ALTER TABLE t ADD x int");
+        assertThat(atOnce(reader, "SELECT count(*) FROM u; COMMIT")).isEmpty();
+        assertThat(migration.answer()).isEmpty();
+    }
+
+    @Test
+    void aCycleThroughAnAdvisoryLockFailsNobody() {
+        beginCycle("SELECT pg_advisory_xact_lock(1)", "ALTER TABLE t ADD x int");
+        assertThat(atOnce(reader, "SELECT pg_advisory_xact_lock(1); COMMIT")).isEmpty();
+        assertThat(migration.answer()).isEmpty();
+    }
+
+    @Test
+    void aChangePassesAReaderThatGoesOnToWriteWhatTheChangeHolds() {
+        beginCycle("ALTER TABLE u ADD x int", "ALTER TABLE t ADD x int");
+        assertThat(atOnce(reader, "INSERT INTO log VALUES (1); TABLE t; UPDATE u SET n = 1; COMMIT"))
+                .isEmpty();
+        assertThat(migration.answer()).isEmpty();
+
+        beginCycle("UPDATE u SET n = n + 1", "ALTER TABLE t ADD y int");
+        assertThat(atOnce(reader, "UPDATE u SET n = n + 1; COMMIT; SELECT n FROM u")).isEqualTo("3");
+        assertThat(migration.answer()).isEmpty();
+    }
+
+    @Test
+    void aWriterThatWasPassedCommitsNoOutdatedRead() {
+        beginCycle("UPDATE u SET n = n + 1", "TRUNCATE t");
+        assertThat(atOnce(reader, "UPDATE u SET n = n + 1")).isEmpty();
+        assertThat(reader.ask("COMMIT")).isEqualTo("ERROR 40001");
+        assertThat(migration.answer()).isEmpty();
+        assertThat(reader.ask("SELECT n FROM u")).isEqualTo("1");
+    }
+
+    @Test
+    void twoMigrationsThatFirstReadTheirTableBothCommit() {
+        beginCycle("TABLE t", "ALTER TABLE t ADD x int");
+        assertThat(atOnce(reader, "ALTER TABLE t ADD y int; COMMIT")).isEmpty();
+        assertThat(migration.answer()).isEmpty();
+    }
+
+    @Test
+    void aReaderThatHasWrittenIsAwaitedBeyondTheBound() {
+        beginCycle("SELECT 1", "TRUNCATE t");
+        reader.run("INSERT INTO log VALUES (1)");
+        assertThat(migration.endsWithin(Duration.ofSeconds(DEFAULT_SECONDS + 5))).isFalse();
+        assertThat(atOnce(reader, "COMMIT")).isEmpty();
+        assertThat(migration.answer()).isEmpty();
+    }
+
+    /// Leaves the migration waiting for the reader of `t`. It commits after the wait.
+    private void beginCycle(String held, String waiting) {
+        reader.run("BEGIN; TABLE t");
+        migration.run("BEGIN; " + held);
+        migration.send(waiting + "; COMMIT");
+        assertThat(migration.endsWithin(Duration.ofSeconds(1))).isFalse();
+    }
+
+    private static String atOnce(Session session, String statements) {
+        session.send(statements);
+        assertThat(session.endsWithin(Duration.ofSeconds(2))).as(statements).isTrue();
+        return session.answer();
+    }
+
+    /// Returns an answer that must come within a second of that time.
+    private static String answerAfter(Session session, int seconds) {
+        assertThat(session.endsWithin(Duration.ofSeconds(seconds - 1))).as("it ends early").isFalse();
+        assertThat(session.endsWithin(Duration.ofSeconds(2))).as("it ends in time").isTrue();
+        return session.answer();
+    }
+}
