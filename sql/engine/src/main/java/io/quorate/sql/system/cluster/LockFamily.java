@@ -65,7 +65,7 @@ public final class LockFamily {
         LockListing listing = activity.locks();
         Map<Integer, Long> databases = new HashMap<>();
         activity.sessions().forEach(each -> databases.put(each.processId(), each.database()));
-        // Two of our modes can have one name.
+        // Several of our modes can have one name.
         Set<List<Object>> shown = new HashSet<>();
         for (LockListing.Lock lock : listing.locks()) {
             String mode = lock.mode().label();

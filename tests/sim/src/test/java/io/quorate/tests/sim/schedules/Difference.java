@@ -164,13 +164,14 @@ enum Difference implements Explanation {
         }
     },
 
-    /// A schema change and the queries before a transaction's first write do not wait for each other. If the change replaces
-    /// the rows that they have read, the transaction must not commit a write.
+    /// A schema change and a query do not wait for each other if the query's transaction cannot write, or if PostgreSQL
+    /// deadlocks. A query with an older snapshot reads the rows that the change has replaced, where PostgreSQL finds none.
+    /// In each case, a transaction that has read replaced rows must not commit a write.
     QUERY_BESIDE_DDL {
         @Override
         History remove(History history, Oracle oracle) {
-            return history.replace(event -> locksTooLate(history, event), Difference::forcedFailure)
-                    .replace(event -> mayIgnoreDdl(history, event), Difference::skipped);
+            return history.replace(event -> locksTooLate(history, event, oracle), Difference::forcedFailure)
+                    .replace(event -> mayIgnoreDdl(history, event, oracle), Difference::skipped);
         }
     },
 
@@ -279,9 +280,9 @@ enum Difference implements Explanation {
                         && history.concurrentWith(event).anyMatch(Difference::writes));
     }
 
-    /// Whether it failed because a migration came between a query and the first write, which locks the query's tables.
+    /// Whether it failed because a migration passed its transaction's read in a deadlock.
     /// A stable function also locks after its snapshot. PostgreSQL then finds a rewritten table empty.
-    private static boolean locksTooLate(History history, Event event) {
+    private static boolean locksTooLate(History history, Event event, Oracle oracle) {
         if (!event.failedWith("40001")) {
             return false;
         }
@@ -295,7 +296,13 @@ enum Difference implements Explanation {
                         .anyMatch(other ->
                                 other.matches(REPLACES_ROWS) || other.step().kind() == Kind.WRITE);
         if (event.step().kind() == Kind.QUERY) {
-            return isOutdated && event.waited() && event.matches(CALLS_FUNCTION);
+            return isOutdated && waitedInFunction(event);
+        }
+        if (!deadlocks(oracle) && history.before(event).noneMatch(Difference::waitedInFunction)) {
+            return false;
+        }
+        if (event.step().kind() == Kind.BOUNDARY) {
+            return isOutdated && deadlocks(oracle);
         }
         boolean closesCycle =
                 migrations.stream()
@@ -305,10 +312,27 @@ enum Difference implements Explanation {
         return (isOutdated || closesCycle) && followsUnlockedQuery(history, event);
     }
 
-    private static boolean mayIgnoreDdl(History history, Event event) {
+    private static boolean waitedInFunction(Event event) {
+        return event.waited() && event.matches(CALLS_FUNCTION);
+    }
+
+    private static boolean deadlocks(Oracle oracle) {
+        return oracle.saw(theirs -> theirs.failedWith("40P01"));
+    }
+
+    private static boolean cannotWrite(History history, Event query) {
+        Event first = history.transactionOf(query).getFirst();
+        return first.equals(query) || first.step().sql().equals("BEGIN READ ONLY");
+    }
+
+    private static boolean mayIgnoreDdl(History history, Event event, Oracle oracle) {
         return event.step().kind() == Kind.QUERY
                 && !event.failed()
                 && precedesWrites(history, event)
+                && (cannotWrite(history, event)
+                        || !history.settings(event).isolation().equals(Schedule.READ_COMMITTED)
+                        || waitedInFunction(event)
+                        || deadlocks(oracle))
                 && concurrentDdl(history, event)
                         .anyMatch(ddl ->
                                 ddl.matches(KEEPS_ROWS)

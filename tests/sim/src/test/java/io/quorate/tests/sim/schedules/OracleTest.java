@@ -54,22 +54,26 @@ class OracleTest {
                     List.of("ERROR 40001", "ERROR 40P01", "ERROR 23503", "ERROR 55P03")) {
                 assertThat(explain(oracle, Settings.DEFAULT, error, 1)).as(error).isEmpty();
             }
-            assertThat(explainOldRead(oracle, "ROLLBACK")).isPresent();
-            assertThat(explainOldRead(oracle, "COMMIT")).isEmpty();
+            assertThat(explainOldRead(oracle, "BEGIN READ ONLY", "SELECT 1", "COMMIT")).isPresent();
+            for (String end : List.of("COMMIT", "ROLLBACK")) {
+                assertThat(explainOldRead(oracle, "BEGIN", "INSERT INTO t VALUES (1, 1, 1, 1)", end))
+                        .as(end)
+                        .isEmpty();
+            }
             assertThat(explainWriteSkew(oracle)).isEmpty();
         }
     }
 
-    /// Judges a transaction that reads a row beside an open TRUNCATE, and inserts one after its commit.
-    private static Optional<Explanation> explainOldRead(Oracle oracle, String end) {
+    /// Judges a transaction that reads a row beside an open TRUNCATE, and runs `next` after its commit.
+    private static Optional<Explanation> explainOldRead(Oracle oracle, String begin, String next, String end) {
         List<Step> steps =
                 List.of(
                         new Step(0, 0, 0, Kind.BOUNDARY, "BEGIN", ""),
                         new Step(1, 0, 0, Kind.DDL, "TRUNCATE t", ""),
-                        new Step(2, 1, 1, Kind.BOUNDARY, "BEGIN", ""),
+                        new Step(2, 1, 1, Kind.BOUNDARY, begin, ""),
                         new Step(3, 1, 1, Kind.QUERY, "SELECT n FROM t", ""),
                         new Step(4, 0, 0, Kind.BOUNDARY, "COMMIT", ""),
-                        new Step(5, 1, 1, Kind.WRITE, "INSERT INTO t VALUES (1, 1, 1, 1)", ""),
+                        new Step(5, 1, 1, Kind.WRITE, next, ""),
                         new Step(6, 1, 1, Kind.BOUNDARY, end, ""));
         Schedule schedule =
                 new Schedule(Collections.nCopies(Runner.SESSIONS, Settings.DEFAULT), steps);

@@ -128,6 +128,10 @@ final class Schedules {
 
     private void transaction(boolean isBlock, boolean isMigration) {
         transaction++;
+        if (!isMigration && chance(0.06)) {
+            reader(isBlock);
+            return;
+        }
         if (!isBlock) {
             if (isMigration) {
                 changeAlone();
@@ -154,6 +158,19 @@ final class Schedules {
                 statement();
             }
         }
+        endBlock();
+    }
+
+    /// Adds a transaction that cannot write, and so waits for no schema change.
+    private void reader(boolean isBlock) {
+        if (!isBlock) {
+            add(Kind.QUERY, "{query}", "");
+            return;
+        }
+        add(Kind.BOUNDARY, "BEGIN READ ONLY", "");
+        do {
+            add(Kind.QUERY, "{query}", "");
+        } while (chance(0.4));
         endBlock();
     }
 
@@ -244,7 +261,7 @@ final class Schedules {
             Step next =
                     steps.stream().filter(step -> step.session() == turn).findFirst().orElse(null);
             boolean ends =
-                    next != null && next.kind() == Kind.BOUNDARY && !next.sql().equals("BEGIN");
+                    next != null && next.kind() == Kind.BOUNDARY && !next.sql().startsWith("BEGIN");
             if (next == null || chance(ends ? 0.9 : isShort ? 0.05 : 0.25)) {
                 current = (current + 1) % Runner.SESSIONS;
             } else {
