@@ -188,7 +188,7 @@ final class TrialRun {
                 SqlClient to = scratch.connect(DATABASE)) {
             // Each reading must find the same sample.
             from.execute(
-                    "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT set_config(name, '0', true) FROM pg_settings WHERE name = 'max_parallel_workers_per_gather'");
+                    "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; SELECT set_config(name, '0', true) FROM pg_settings WHERE name = 'max_parallel_workers_per_gather'");
             from.execute("SET LOCAL enable_indexonlyscan = off");
             if (table.streaming() == SourceTable.Streaming.NONE) {
                 to.beginAsSubscriber();

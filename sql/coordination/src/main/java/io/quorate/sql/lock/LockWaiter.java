@@ -99,7 +99,8 @@ final class LockWaiter implements AutoCloseable {
             if (outcome == null) {
                 client.poll(since);
                 long waitedNanos = env.clock().nanos() - since;
-                long leftNanos = (boundNanos > waitedNanos ? boundNanos : timeoutNanos) - waitedNanos;
+                long leftNanos =
+                        (boundNanos > waitedNanos ? boundNanos : timeoutNanos) - waitedNanos;
                 long waitNanos = leftNanos > 0 ? Math.min(sliceNanos, leftNanos) : sliceNanos;
                 outcome = request.outcome().await(env, waitNanos);
             }
@@ -108,7 +109,8 @@ final class LockWaiter implements AutoCloseable {
             }
             Cancellation.check();
             boolean isReader = request.mode() == TableLockMode.TIMED_SHARE;
-            // One reading serves the bound and the timeout, so the shorter bound always comes first.
+            // One reading serves the bound and the timeout, so the shorter bound always comes
+            // first.
             long elapsedNanos = env.clock().nanos() - since;
             boolean isAtBound = boundNanos > 0 && elapsedNanos >= boundNanos;
             if (isAtBound && !isReader) {

@@ -196,7 +196,11 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         Check.that(mode != TableLockMode.TIMED_SHARE, "a timed lock may be refused");
         boolean awaitsReaders =
                 mode == TableLockMode.ALTER && hasTimedLocks() && readerWaitNanos.getAsLong() > 0;
-        acquire(tag, mode, scope, awaitsReaders ? Claim.State.AWAITING_READERS : Claim.State.WAITING);
+        acquire(
+                tag,
+                mode,
+                scope,
+                awaitsReaders ? Claim.State.AWAITING_READERS : Claim.State.WAITING);
     }
 
     /// Takes TIMED_SHARE for the transaction. False if a schema change is still in the way at the

@@ -168,7 +168,13 @@ final class DelegateRun {
 
     ForwardReply run() {
         transactions.starter().delegateTo(this::begin);
-        transactions.guard().readLocks().setRole(request.scope() instanceof InLeaf ? ReadLocks.Role.LEAF : ReadLocks.Role.WHOLE);
+        transactions
+                .guard()
+                .readLocks()
+                .setRole(
+                        request.scope() instanceof InLeaf
+                                ? ReadLocks.Role.LEAF
+                                : ReadLocks.Role.WHOLE);
         transactions
                 .clock()
                 .follow(

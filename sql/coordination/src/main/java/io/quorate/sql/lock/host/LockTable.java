@@ -190,7 +190,9 @@ final class LockTable {
     /// waiter to go on, and chooses no victim.
     private static Blocker blockerOf(Entry holder, Entry request) {
         int session = holder.claim.session();
-        return holder.givesWayTo(request) ? new Blocker.Queued(session) : new Blocker.Holder(session);
+        return holder.givesWayTo(request)
+                ? new Blocker.Queued(session)
+                : new Blocker.Holder(session);
     }
 
     /// The nodes for which there is news since the last call.

@@ -46,6 +46,7 @@ final class Member {
     }
 
     boolean isPassed(int session) {
-        return !passed.isEmpty() && passed.stream().anyMatch(held -> held.claim.session() == session);
+        return !passed.isEmpty()
+                && passed.stream().anyMatch(held -> held.claim.session() == session);
     }
 }

@@ -174,12 +174,16 @@ class ReaderWaitsTest {
     @Test
     void aChangePassesAReaderThatGoesOnToWriteWhatTheChangeHolds() {
         beginCycle("ALTER TABLE u ADD x int", "ALTER TABLE t ADD x int");
-        assertThat(atOnce(reader, "INSERT INTO log VALUES (1); TABLE t; UPDATE u SET n = 1; COMMIT"))
+        assertThat(
+                        atOnce(
+                                reader,
+                                "INSERT INTO log VALUES (1); TABLE t; UPDATE u SET n = 1; COMMIT"))
                 .isEmpty();
         assertThat(migration.answer()).isEmpty();
 
         beginCycle("UPDATE u SET n = n + 1", "ALTER TABLE t ADD y int");
-        assertThat(atOnce(reader, "UPDATE u SET n = n + 1; COMMIT; SELECT n FROM u")).isEqualTo("3");
+        assertThat(atOnce(reader, "UPDATE u SET n = n + 1; COMMIT; SELECT n FROM u"))
+                .isEqualTo("3");
         assertThat(migration.answer()).isEmpty();
     }
 
@@ -224,7 +228,9 @@ class ReaderWaitsTest {
 
     /// Returns an answer that must come within a second of that time.
     private static String answerAfter(Session session, int seconds) {
-        assertThat(session.endsWithin(Duration.ofSeconds(seconds - 1))).as("it ends early").isFalse();
+        assertThat(session.endsWithin(Duration.ofSeconds(seconds - 1)))
+                .as("it ends early")
+                .isFalse();
         assertThat(session.endsWithin(Duration.ofSeconds(2))).as("it ends in time").isTrue();
         return session.answer();
     }

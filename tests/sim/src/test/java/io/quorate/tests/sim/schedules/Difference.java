@@ -170,7 +170,9 @@ enum Difference implements Explanation {
     QUERY_BESIDE_DDL {
         @Override
         History remove(History history, Oracle oracle) {
-            return history.replace(event -> locksTooLate(history, event, oracle), Difference::forcedFailure)
+            return history.replace(
+                            event -> locksTooLate(history, event, oracle),
+                            Difference::forcedFailure)
                     .replace(event -> mayIgnoreDdl(history, event, oracle), Difference::skipped);
         }
     },

@@ -56,7 +56,9 @@ class OracleTest {
             }
             assertThat(explainOldRead(oracle, "BEGIN READ ONLY", "SELECT 1", "COMMIT")).isPresent();
             for (String end : List.of("COMMIT", "ROLLBACK")) {
-                assertThat(explainOldRead(oracle, "BEGIN", "INSERT INTO t VALUES (1, 1, 1, 1)", end))
+                assertThat(
+                                explainOldRead(
+                                        oracle, "BEGIN", "INSERT INTO t VALUES (1, 1, 1, 1)", end))
                         .as(end)
                         .isEmpty();
             }
@@ -65,7 +67,8 @@ class OracleTest {
     }
 
     /// Judges a transaction that reads a row beside an open TRUNCATE, and runs `next` after its commit.
-    private static Optional<Explanation> explainOldRead(Oracle oracle, String begin, String next, String end) {
+    private static Optional<Explanation> explainOldRead(
+            Oracle oracle, String begin, String next, String end) {
         List<Step> steps =
                 List.of(
                         new Step(0, 0, 0, Kind.BOUNDARY, "BEGIN", ""),
