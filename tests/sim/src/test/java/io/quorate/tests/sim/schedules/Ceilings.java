@@ -31,7 +31,7 @@ final class Ceilings {
             case Match.SECOND_RUN -> 1;
             case Difference.SERIALIZATION_FAILURE -> 12;
             case Difference.OPTIMISTIC_ROLLBACK -> 5;
-            case Difference.QUERY_BESIDE_DDL -> 1.5;
+            case Difference.QUERY_BESIDE_DDL -> 1;
             case Difference.DEADLOCK_VICTIM -> 1.2;
             case Match.NO_FALSE_CONFLICT,
                     Difference.RESUMED_WAITERS,
