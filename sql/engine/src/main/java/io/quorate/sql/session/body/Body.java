@@ -874,6 +874,7 @@ final class Body implements BodyRunner {
             Settings.TRANSACTION_MODES.forEach(name -> modes.put(name, settings.require(name)));
         }
         bodies.noteChange();
+        transactions.guard().readLocks().beforeEndInProcedure();
         if (commits) {
             runner.commit();
         } else {

@@ -57,6 +57,9 @@ public final class ReadLocks {
     /// Whether the transaction has given up a wait for a schema change. It then waits for no other.
     private boolean hasGivenUp;
 
+    /// Whether the client's statement has written in an earlier transaction of its own.
+    private boolean hasStatementWritten;
+
     private Role role = Role.SESSION;
 
     /// Where the client's statement began; null unless it may [run again][#allowRestart].
@@ -83,19 +86,24 @@ public final class ReadLocks {
     /// The mode in which the transaction takes a lock of a plan. Under its own exclusive lock ACCESS SHARE would add nothing
     /// but a round trip.
     public TableLockMode modeOf(Lock lock) {
-        if (lock.mode() != TableLockMode.READ || !(isWriter || takesTimedLocks())) {
+        if (lock.mode() != TableLockMode.READ || !(locksAsWriter() || takesTimedLocks())) {
             return lock.mode();
         }
         LockTag tag = lock.tag();
         if (hasYieldingLock && locks.holds(tag, TableLockMode.YIELDING_SHARE)) {
             return TableLockMode.YIELDING_SHARE;
         }
-        TableLockMode shared = isWriter ? TableLockMode.ACCESS_SHARE : TableLockMode.TIMED_SHARE;
+        TableLockMode shared =
+                locksAsWriter() ? TableLockMode.ACCESS_SHARE : TableLockMode.TIMED_SHARE;
         return !locks.holds(tag, shared)
                         && (locks.holds(tag, TableLockMode.ALTER)
                                 || locks.holds(tag, TableLockMode.ACCESS_EXCLUSIVE))
                 ? TableLockMode.READ
                 : shared;
+    }
+
+    private boolean locksAsWriter() {
+        return isWriter || (hasStatementWritten && !active.isReadOnly());
     }
 
     private boolean takesTimedLocks() {
@@ -149,7 +157,14 @@ public final class ReadLocks {
     /// @param isOnlyPlan whether its transaction consists of one planned statement
     public void beginClientStatement(boolean isOnlyPlan) {
         isPlainQuery = isOnlyPlan;
+        hasStatementWritten = false;
         restartPoint = null;
+    }
+
+    /// Notes that a procedure is about to end its transaction. The statement cannot run again
+    /// afterwards, so once it has written, its later transactions lock their reads as writers do.
+    public void beforeEndInProcedure() {
+        hasStatementWritten |= isWriter;
     }
 
     /// Lets the client's statement run again if its routines write after an outdated read of its
