@@ -28,6 +28,7 @@ import java.util.SequencedMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -203,16 +204,24 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     // Locking.
 
-    /// Waits for a lock. TIMED_SHARE is taken by [#lockTimed] instead.
+    /// Waits for a lock. TIMED_SHARE is taken by [#lockTimed] instead, and an ALTER that waits for
+    /// readers by [#lockToAlter].
     public void lock(LockTag tag, TableLockMode mode, Scope scope) {
         Check.that(mode != TableLockMode.TIMED_SHARE, "a timed lock may be refused");
-        boolean awaitsReaders =
-                mode == TableLockMode.ALTER && hasTimedLocks() && readerWaitNanos.getAsLong() > 0;
-        acquire(
-                tag,
-                mode,
-                scope,
-                awaitsReaders ? Claim.State.AWAITING_READERS : Claim.State.WAITING);
+        acquire(tag, mode, scope, Claim.State.WAITING);
+    }
+
+    /// Takes ALTER on several relations for the transaction, as [#lockAll] does.
+    ///
+    /// @param waitFor gives the state in which to wait for a relation, once the earlier ones are held
+    public void lockToAlter(List<LockTag> tags, Function<LockTag, Claim.State> waitFor) {
+        Map<LockTag, TableLockMode> modes = new LinkedHashMap<>();
+        tags.forEach(tag -> modes.put(tag, TableLockMode.ALTER));
+        for (Key key : tryInOrder(modes, Scope.TRANSACTION)) {
+            boolean mayAwaitReaders = hasTimedLocks() && readerWaitNanos.getAsLong() > 0;
+            Claim.State state = mayAwaitReaders ? waitFor.apply(key.tag()) : Claim.State.WAITING;
+            acquire(key.tag(), key.mode(), Scope.TRANSACTION, state);
+        }
     }
 
     /// Takes TIMED_SHARE for the transaction. False if a schema change is still in the way at the
@@ -230,6 +239,11 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     /// The same for locks of different modes, in the map's order.
     public void lockAll(Map<LockTag, TableLockMode> modes, Scope scope) {
+        tryInOrder(modes, scope).forEach(key -> lock(key.tag(), key.mode(), scope));
+    }
+
+    /// Takes locks up to the first that is contended, and returns the rest.
+    private Deque<Key> tryInOrder(Map<LockTag, TableLockMode> modes, Scope scope) {
         Deque<Key> missing = new ArrayDeque<>();
         for (Map.Entry<LockTag, TableLockMode> wanted : modes.entrySet()) {
             Hold hold = holdOf(wanted.getKey(), wanted.getValue());
@@ -252,7 +266,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         } finally {
             release(List.copyOf(tries));
         }
-        missing.forEach(key -> lock(key.tag(), key.mode(), scope));
+        return missing;
     }
 
     /// Replaces the locks that the transaction took as a reader by ACCESS SHARE. Where a schema
@@ -266,7 +280,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
             LocalClaim read = ofTransaction.get(i).claim;
             if (read.mode().isOfReader()) {
                 boolean yields =
-                        read.mode() == TableLockMode.TIMED_SHARE
+                        holds(read.tag(), TableLockMode.TIMED_SHARE)
                                 && !isDelegate
                                 && isContended(read.tag(), TableLockMode.ACCESS_SHARE)
                                 && mayYield.test(read.tag());
@@ -481,7 +495,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// leaves the whole wait to its gateway.
     private long boundOf(TableLockMode mode, Claim.State state) {
         boolean isBounded =
-                state == Claim.State.AWAITING_READERS
+                state.awaitsReaders()
                         || (state == Claim.State.WAITING && mode == TableLockMode.TIMED_SHARE);
         return isBounded && !isDelegate ? Math.max(1, readerWaitNanos.getAsLong()) : 0;
     }

@@ -340,7 +340,9 @@ public final class DdlExecutor {
 
         if (original instanceof TableDescriptor table
                 && statement.actions().stream().anyMatch(DdlExecutor::needsStrongestLock)) {
-            session.changes().lock(DdlLock.MAY_ALTER, table);
+            boolean mayReplace =
+                    statement.actions().stream().anyMatch(AlterAction.AlterType.class::isInstance);
+            session.changes().lock(mayReplace ? DdlLock.MAY_REPLACE : DdlLock.MAY_ALTER, table);
         }
         AlterPasses passes =
                 new AlterPasses(

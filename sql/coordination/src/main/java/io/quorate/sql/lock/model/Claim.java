@@ -20,7 +20,15 @@ public record Claim(long id, @Fixed int session, TableLockMode mode, State state
         OBSERVING,
         /// A request for [TableLockMode#ALTER] that also waits for [TableLockMode#TIMED_SHARE].
         /// While such a lock is held, only further readers queue behind the request.
-        AWAITING_READERS
+        AWAITING_READERS,
+        /// As [#AWAITING_READERS], but writers queue behind the request too. Its session holds a
+        /// lock that they may need next.
+        AWAITING_ALL;
+
+        /// Whether a request in this state waits for [TableLockMode#TIMED_SHARE] up to a bound.
+        public boolean awaitsReaders() {
+            return this == AWAITING_READERS || this == AWAITING_ALL;
+        }
     }
 
     /// Returns the conflicting modes for which this request does not wait.
@@ -31,7 +39,7 @@ public record Claim(long id, @Fixed int session, TableLockMode mode, State state
         return switch (state) {
             case WAITING -> TableLockMode.TIMED_SHARE.bit();
             case OVERTAKING -> TableLockMode.TIMED_SHARE.bit() | TableLockMode.YIELDING_SHARE.bit();
-            case HELD, TRYING, OBSERVING, AWAITING_READERS -> 0;
+            case HELD, TRYING, OBSERVING, AWAITING_READERS, AWAITING_ALL -> 0;
         };
     }
 }

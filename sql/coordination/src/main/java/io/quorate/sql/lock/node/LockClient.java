@@ -191,13 +191,13 @@ public final class LockClient {
 
     /// Lets a request pass those ahead of it.
     public void overtake(LocalClaim claim) {
-        claims.changeState(claim, Claim.State.WAITING, Claim.State.OVERTAKING);
+        claims.changeState(claim, Claim.State.WAITING::equals, Claim.State.OVERTAKING);
         flush();
     }
 
     /// Lets the request of a schema change pass the transactions that have only read.
     public void passReaders(LocalClaim claim) {
-        claims.changeState(claim, Claim.State.AWAITING_READERS, Claim.State.WAITING);
+        claims.changeState(claim, Claim.State::awaitsReaders, Claim.State.WAITING);
         flush();
     }
 

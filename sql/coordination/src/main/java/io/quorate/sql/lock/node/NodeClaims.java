@@ -226,9 +226,9 @@ final class NodeClaims {
     }
 
     /// Changes how a request waits, unless it has been decided.
-    void changeState(LocalClaim claim, Claim.State from, Claim.State to) {
+    void changeState(LocalClaim claim, Predicate<Claim.State> from, Claim.State to) {
         run(() -> {
-            if (claim.state == from) {
+            if (from.test(claim.state)) {
                 claim.state = to;
                 changed(claim.tag());
             }

@@ -16,6 +16,7 @@ import io.quorate.sql.largeobject.LargeObject;
 import io.quorate.sql.largeobject.RoleLocks;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
+import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.tso.api.Timestamp;
@@ -87,6 +88,9 @@ public final class SchemaLocks {
 
     private boolean hasLostLock;
 
+    /// Whether the running statement outdates what others have read of its relations.
+    private boolean outdatesReads;
+
     public record Mark(int footprints, int takenOver) {}
 
     SchemaLocks(
@@ -114,8 +118,13 @@ public final class SchemaLocks {
 
     // Locks that a statement asks for.
 
+    void beginStatement() {
+        outdatesReads = false;
+    }
+
     /// Returns the tables that the transaction has taken over with this call.
     Set<Long> acquire(DdlLock kind, List<Long> relations) {
+        outdatesReads |= kind.outdatesReads() && !relations.isEmpty();
         if (kind.then() == DdlLock.Then.CHECK_DEFINITION) {
             lockCurrent(relations, kind.mode());
             return Set.of();
@@ -309,6 +318,7 @@ public final class SchemaLocks {
 
     /// Waits for the writing transactions that use these views, and keeps out new ones.
     private void lockViews(List<Long> views) {
+        outdatesReads |= !views.isEmpty();
         lock(
                 views.stream()
                         .filter(overlay.base().objects(temporary.database()).views()::containsKey)
@@ -321,7 +331,43 @@ public final class SchemaLocks {
     }
 
     private void lock(Collection<Long> tables, TableLockMode mode) {
-        locks.lockAll(tables.stream().map(LockTag::relation).toList(), mode, Scope.TRANSACTION);
+        List<LockTag> tags = tables.stream().map(LockTag::relation).toList();
+        if (mode == TableLockMode.ALTER) {
+            locks.lockToAlter(tags, this::waitFor);
+        } else {
+            locks.lockAll(tags, mode, Scope.TRANSACTION);
+        }
+    }
+
+    /// Chooses how to wait for the readers of a relation. A transaction that holds a table may
+    /// deadlock with a reader that goes on to write, and keeps that table's writers waiting. It
+    /// therefore waits only for readers that its change would otherwise fail.
+    private Claim.State waitFor(LockTag relation) {
+        if (!mayBlockWriters()) {
+            return Claim.State.AWAITING_READERS;
+        }
+        return outdatesReads || locks.holds(relation, TableLockMode.ROW_EXCLUSIVE)
+                ? Claim.State.AWAITING_ALL
+                : Claim.State.WAITING;
+    }
+
+    /// Whether the transaction may hold a lock on a committed relation, or on its rows, for which a
+    /// writer would wait.
+    private boolean mayBlockWriters() {
+        Catalog base = overlay.base();
+        List<Long> held = new ArrayList<>();
+        locks.forEachTableLock((oid, mode) -> {
+            boolean blocksWrites = (mode.conflicts() & TableLockMode.ROW_EXCLUSIVE.bit()) != 0;
+            boolean locksRows =
+                    mode == TableLockMode.ROW_SHARE || mode == TableLockMode.ROW_EXCLUSIVE;
+            if (definitionIn(base, oid) != null
+                    ? blocksWrites || locksRows
+                    : blocksWrites
+                            && base.objects(temporary.database()).sequences().containsKey(oid)) {
+                held.add(oid);
+            }
+        });
+        return !held.isEmpty();
     }
 
     private void lockObjects(Collection<String> exclusive, Collection<String> shared) {

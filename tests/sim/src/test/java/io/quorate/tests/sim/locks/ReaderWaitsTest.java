@@ -146,20 +146,96 @@ class ReaderWaitsTest {
     }
 
     @Test
-    void aProcedureThatHasCommittedDoesNotRunAgain() {
+    void aProcedureThatHasCommittedAWriteWaitsBeyondTheBound() {
         migration.run("BEGIN; TRUNCATE t");
         reader.send(
                 "SET ddl_read_wait = '1s'; DO 'BEGIN INSERT INTO log VALUES (1);COMMIT;"
                         + "PERFORM FROM t;INSERT INTO log VALUES (2);END'");
         assertThat(reader.endsWithin(Duration.ofSeconds(5))).isFalse();
         migration.run("COMMIT");
-        assertThat(reader.answer()).isEqualTo("ERROR 40001");
-        assertThat(reader.ask("TABLE log")).isEqualTo("1");
+        assertThat(reader.answer()).isEmpty();
+        assertThat(reader.ask("SELECT v FROM log ORDER BY v")).isEqualTo("1, 2");
+
+        // The next statement of that session has its bound again.
+        migration.run("BEGIN; TRUNCATE t");
+        assertThat(atOnce(reader, "DO 'BEGIN COMMIT;PERFORM FROM t;END'")).isEmpty();
+    }
+
+    @Test
+    void aProcedureThatHasCommittedAWriteIsAwaitedBeyondTheBound() {
+        reader.send(
+                "DO 'BEGIN INSERT INTO log VALUES (1);COMMIT;PERFORM FROM t;"
+                        + "PERFORM pg_sleep(5);INSERT INTO log VALUES (2);END'");
+        assertThat(reader.endsWithin(Duration.ofSeconds(1))).isFalse();
+        migration.send("SET ddl_read_wait = '1s'; TRUNCATE t");
+        assertThat(reader.answer()).isEmpty();
+        assertThat(migration.answer()).isEmpty();
+    }
+
+    @Test
+    void aChangeThatHoldsATableAndKeepsReadsValidWaitsForNoReader() {
+        for (String held : List.of("ALTER TABLE u ADD x int", "UPDATE u SET n = 2")) {
+            reader.run("BEGIN; TABLE t");
+            migration.run("BEGIN; " + held);
+            migration.send("ALTER TABLE t ALTER n SET DEFAULT 1; DELETE FROM log; COMMIT");
+            migration.endsWithin(Duration.ofSeconds(2));
+            assertThat(atOnce(reader, "UPDATE t SET n = 1; UPDATE u SET n = 1; COMMIT"))
+                    .as(held)
+                    .isEmpty();
+            assertThat(migration.answer()).as(held).isEmpty();
+        }
+    }
+
+    @Test
+    void aChangeThatHoldsATableWaitsForTheReadersThatItOutdates() {
+        migration.run("CREATE VIEW w AS SELECT id FROM t");
+        for (String change :
+                List.of(
+                        "UPDATE t SET n = 1; ALTER TABLE t ALTER n SET NOT NULL",
+                        "ALTER TABLE t ALTER n TYPE text",
+                        "CREATE OR REPLACE VIEW w AS SELECT id, 0 AS z FROM t",
+                        "TRUNCATE t",
+                        "ALTER TABLE t RENAME TO former",
+                        "DROP VIEW w")) {
+            reader.run("BEGIN; TABLE w");
+            migration.send("BEGIN; UPDATE u SET n = 1; " + change + "; COMMIT");
+            assertThat(migration.endsWithin(Duration.ofSeconds(2))).as(change).isFalse();
+            assertThat(atOnce(reader, "INSERT INTO log VALUES (1); COMMIT")).as(change).isEmpty();
+            assertThat(migration.answer()).as(change).isEmpty();
+        }
+    }
+
+    @Test
+    void aNewTableOfAChangeDoesNotCountAsHeld() {
+        beginCycle(
+                "CREATE TABLE fresh (id serial, v int); INSERT INTO fresh (v) VALUES (1)",
+                "ALTER TABLE t ALTER n SET DEFAULT 1; UPDATE t SET n = 1");
+        assertThat(atOnce(reader, "UPDATE t SET n = 2; COMMIT")).isEmpty();
+        assertThat(migration.answer()).isEmpty();
+    }
+
+    @Test
+    void aWriterQueuesBehindAChangeThatHoldsATable() {
+        beginCycle("ALTER TABLE u ADD x int", "TRUNCATE t");
+        other.send("BEGIN; INSERT INTO t VALUES (2, 0); UPDATE u SET n = 1; COMMIT");
+        assertThat(other.endsWithin(Duration.ofSeconds(3))).isFalse();
+        reader.run("COMMIT");
+        assertThat(migration.answer()).isEmpty();
+        assertThat(other.answer()).isEmpty();
+        assertThat(other.ask("TABLE t")).isEqualTo("2|0");
+    }
+
+    @Test
+    void aSecondReadInAnotherModeLeavesTheChangeAbleToPass() {
+        beginCycle("UPDATE u SET n = 1", "ALTER TABLE t ALTER n TYPE int");
+        reader.run("SET LOCAL ddl_read_wait = 0; TABLE t");
+        assertThat(atOnce(reader, "UPDATE u SET n = 2; COMMIT")).isEmpty();
+        assertThat(migration.answer()).isEmpty();
     }
 
     @Test
     void aCycleOfReadsFailsNobody() {
-        beginCycle("ALTER TABLE u ADD x int", "ALTER TABLE t ADD x int");
+        beginCycle("ALTER TABLE u ADD x int", "ALTER TABLE t ALTER n TYPE int");
         assertThat(atOnce(reader, "SELECT count(*) FROM u; COMMIT")).isEmpty();
         assertThat(migration.answer()).isEmpty();
     }
@@ -173,7 +249,7 @@ class ReaderWaitsTest {
 
     @Test
     void aChangePassesAReaderThatGoesOnToWriteWhatTheChangeHolds() {
-        beginCycle("ALTER TABLE u ADD x int", "ALTER TABLE t ADD x int");
+        beginCycle("ALTER TABLE u ADD x int", "ALTER TABLE t ALTER n TYPE int");
         assertThat(
                         atOnce(
                                 reader,
@@ -181,7 +257,7 @@ class ReaderWaitsTest {
                 .isEmpty();
         assertThat(migration.answer()).isEmpty();
 
-        beginCycle("UPDATE u SET n = n + 1", "ALTER TABLE t ADD y int");
+        beginCycle("UPDATE u SET n = n + 1", "ALTER TABLE t ALTER n TYPE int");
         assertThat(atOnce(reader, "UPDATE u SET n = n + 1; COMMIT; SELECT n FROM u"))
                 .isEqualTo("3");
         assertThat(migration.answer()).isEmpty();
