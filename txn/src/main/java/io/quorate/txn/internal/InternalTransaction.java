@@ -46,6 +46,9 @@ public interface InternalTransaction {
 
     void rollbackTo(int savepoint);
 
+    /// Marks the writes and locks so far. The result acts as [#rollbackTo], but the mark is no savepoint, so it needs no release.
+    Runnable rollbackPoint();
+
     /// For [#keepSavepoints].
     int savepointCount();
 
@@ -110,6 +113,10 @@ public interface InternalTransaction {
     /// shows at the commit. It sends every locked key to its region. An optimistic transaction without writes fails if
     /// a row that it locked has changed, which its commit does not check.
     void checkLocks();
+
+    /// Releases the row locks that only an earlier run of the running statement took. Its session calls this before it waits
+    /// for a table or advisory lock.
+    void releaseLeftoverLocks();
 
     // The end.
 

@@ -8,7 +8,7 @@ import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.cache.CacheMap;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
-import io.quorate.sql.exec.dml.RowRecheck;
+import io.quorate.sql.exec.dml.LockRowsOperator;
 import io.quorate.sql.exec.expression.PlanCompiler;
 import io.quorate.sql.exec.runtime.Evaluators;
 import io.quorate.sql.exec.runtime.ExecutionContext;
@@ -116,6 +116,11 @@ public final class CompiledPlan {
         return evaluators.callsVolatileRoutine();
     }
 
+    /// Whether it calls a volatile routine, or a volatile built-in function such as `setval`.
+    public boolean callsVolatileFunction() {
+        return evaluators.callsVolatileFunction() || evaluators.callsVolatileRoutine();
+    }
+
     /// Whether a volatile routine can run, also as a trigger or through a stable function. It reads later snapshots than the
     /// statement, so the statement cannot leave its row locks to its commit.
     public boolean mayRunVolatileRoutine() {
@@ -153,7 +158,8 @@ public final class CompiledPlan {
     public boolean canStream() {
         return !physical.writes()
                 || (physical.kind() == PhysicalPlan.Kind.SELECT
-                        && RowRecheck.supportsQuery(physical.root()));
+                        && !physical.changesInWith()
+                        && LockRowsOperator.canLockAsFetched(physical.root()));
     }
 
     /// Begins a run. Nothing is read or written before the first row is asked for.

@@ -267,11 +267,6 @@ final class Body implements BodyRunner {
     }
 
     @Override
-    public void expectWrite() {
-        transactions.guard().readLocks().expectWrite();
-    }
-
-    @Override
     public void expectSessionUse() {
         // A delegate goes on, since the call may take another branch.
         if (!transactions.starter().isDelegate()) {
@@ -879,6 +874,7 @@ final class Body implements BodyRunner {
             Settings.TRANSACTION_MODES.forEach(name -> modes.put(name, settings.require(name)));
         }
         bodies.noteChange();
+        transactions.guard().readLocks().beforeEndInProcedure();
         if (commits) {
             runner.commit();
         } else {

@@ -68,6 +68,11 @@ public final class ActiveTransaction {
         return snapshot == Snapshot.AS_OF || settings.forStatements().isReadOnly();
     }
 
+    /// Whether `ddl_read_wait` lets the transaction's reads wait for schema changes.
+    boolean awaitsSchemaChanges() {
+        return settings.forStatements().ddlReadWaitMillis() > 0;
+    }
+
     public Isolation isolation() {
         Isolation chosen = settings.forStatements().isolation();
         return snapshot == Snapshot.AS_OF && chosen == Isolation.READ_COMMITTED
@@ -122,6 +127,11 @@ public final class ActiveTransaction {
                 transaction.restartStatement();
             }
         };
+    }
+
+    /// The result undoes the writes and row locks from now on. A transaction that begins later is left to its caller to roll back.
+    Runnable rollbackPoint() {
+        return transaction == null ? () -> {} : transaction.rollbackPoint();
     }
 
     InternalTransaction require() {

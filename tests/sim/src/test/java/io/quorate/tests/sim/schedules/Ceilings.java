@@ -31,7 +31,7 @@ final class Ceilings {
             case Match.SECOND_RUN -> 1;
             case Difference.SERIALIZATION_FAILURE -> 12;
             case Difference.OPTIMISTIC_ROLLBACK -> 5;
-            case Difference.QUERY_BESIDE_DDL -> 2.5;
+            case Difference.QUERY_BESIDE_DDL -> 1;
             case Difference.DEADLOCK_VICTIM -> 1.2;
             case Match.NO_FALSE_CONFLICT,
                     Difference.RESUMED_WAITERS,
@@ -39,7 +39,6 @@ final class Ceilings {
                     Difference.IGNORED_NOWAIT,
                     Difference.EARLY_VIOLATION,
                     Difference.OPTIMISTIC_WRITES,
-                    Difference.MOVED_CURSOR_ROW,
                     Difference.REPLACED_FUNCTION,
                     Difference.OPTIMISTIC_QUERY ->
                     0.3;

@@ -54,24 +54,27 @@ enum Difference implements Explanation {
         }
     },
 
-    /// Two waiting statements may deadlock when a third transaction ends: they race, and a new run may need other rows.
+    /// Two statements that waited for the same transaction race when it ends, and may deadlock over their next rows.
     RESUMED_WAITERS {
         @Override
         History remove(History history, Oracle oracle) {
             return history.replace(
                     event ->
                             event.failedWith("40P01")
-                                    && history.events().stream()
-                                                    .filter(other ->
-                                                            other.start() < event.end()
-                                                                    && other.isRunningAt(
-                                                                            event.end()))
-                                                    .count()
-                                            >= 2
                                     && history.has(third ->
                                             third.start() == event.end()
-                                                    && third.step().kind() == Kind.BOUNDARY),
+                                                    && third.step().kind() == Kind.BOUNDARY
+                                                    && resumesWith(event, third, history)),
                     Difference::forcedFailure);
+        }
+
+        private static boolean resumesWith(Event victim, Event end, History history) {
+            int holder = end.step().session();
+            return victim.blockers().contains(holder)
+                    && history.has(other ->
+                            !other.equals(victim)
+                                    && other.blockers().contains(holder)
+                                    && other.isRunningAt(victim.end()));
         }
     },
 
@@ -164,13 +167,17 @@ enum Difference implements Explanation {
         }
     },
 
-    /// A schema change and the queries before a transaction's first write do not wait for each other. If the change replaces
-    /// the rows that they have read, the transaction must not commit a write.
+    /// A schema change and a query do not wait for each other if the query's transaction cannot write, or if PostgreSQL
+    /// deadlocks. Nor does a change that keeps the rows wait for a query once its transaction has written.
+    /// A query with an older snapshot reads the rows that the change has replaced, where PostgreSQL finds none.
+    /// In each case, a transaction that has read replaced rows must not commit a write.
     QUERY_BESIDE_DDL {
         @Override
         History remove(History history, Oracle oracle) {
-            return history.replace(event -> locksTooLate(history, event), Difference::forcedFailure)
-                    .replace(event -> mayIgnoreDdl(history, event), Difference::skipped);
+            return history.replace(
+                            event -> locksTooLate(history, event, oracle),
+                            Difference::forcedFailure)
+                    .replace(event -> mayIgnoreDdl(history, event, oracle), Difference::skipped);
         }
     },
 
@@ -183,24 +190,6 @@ enum Difference implements Explanation {
                     event ->
                             event.during(
                                     event.start(), history.transactionOf(event).getLast().end()));
-        }
-    },
-
-    /// A locking cursor returns a row whose primary key has changed after the other rows, as if it had been declared later.
-    MOVED_CURSOR_ROW {
-        @Override
-        History remove(History history, Oracle oracle) {
-            return history.replace(
-                    event ->
-                            event.step().sql().startsWith("DECLARE")
-                                    && history.concurrentWith(event)
-                                            .anyMatch(other ->
-                                                    other.step().sql().contains(" SET id = ")
-                                                            && history.commits(other)),
-                    event -> {
-                        List<Event> own = history.transactionOf(event);
-                        return event.during(event.start(), own.get(own.indexOf(event) + 1).end());
-                    });
         }
     },
 
@@ -237,6 +226,8 @@ enum Difference implements Explanation {
 
     private static final Pattern REPLACES_ROWS =
             Pattern.compile("TRUNCATE|DROP TABLE|RENAME|DETACH| TYPE |VIEW|random");
+    private static final Pattern AWAITS_READERS =
+            Pattern.compile("TRUNCATE|DROP TABLE|RENAME TO|DETACH| TYPE |VIEW|PARTITION OF");
     private static final Pattern KEEPS_ROWS =
             Pattern.compile(" ADD |DROP (CONSTRAINT|INDEX|TRIGGER)|PARTITION OF|FUNCTION");
     private static final Pattern CALLS_FUNCTION = Pattern.compile("^SELECT \\w+\\(\\d*\\)$");
@@ -279,9 +270,9 @@ enum Difference implements Explanation {
                         && history.concurrentWith(event).anyMatch(Difference::writes));
     }
 
-    /// Whether it failed because a migration came between a query and the first write, which locks the query's tables.
+    /// Whether it failed because a migration passed its transaction's read.
     /// A stable function also locks after its snapshot. PostgreSQL then finds a rewritten table empty.
-    private static boolean locksTooLate(History history, Event event) {
+    private static boolean locksTooLate(History history, Event event, Oracle oracle) {
         if (!event.failedWith("40001")) {
             return false;
         }
@@ -295,7 +286,15 @@ enum Difference implements Explanation {
                         .anyMatch(other ->
                                 other.matches(REPLACES_ROWS) || other.step().kind() == Kind.WRITE);
         if (event.step().kind() == Kind.QUERY) {
-            return isOutdated && event.waited() && event.matches(CALLS_FUNCTION);
+            return isOutdated && waitedInFunction(event);
+        }
+        if (!deadlocks(oracle)
+                && !isPassedByWriter(history, event)
+                && history.before(event).noneMatch(Difference::waitedInFunction)) {
+            return false;
+        }
+        if (event.step().kind() == Kind.BOUNDARY) {
+            return isOutdated && deadlocks(oracle);
         }
         boolean closesCycle =
                 migrations.stream()
@@ -305,10 +304,39 @@ enum Difference implements Explanation {
         return (isOutdated || closesCycle) && followsUnlockedQuery(history, event);
     }
 
-    private static boolean mayIgnoreDdl(History history, Event event) {
+    /// Whether a transaction that had written made a change that keeps the rows, after this one's first query.
+    private static boolean isPassedByWriter(History history, Event event) {
+        return concurrentDdl(history, event)
+                .filter(ddl -> !ddl.matches(AWAITS_READERS))
+                .filter(ddl -> history.before(ddl).anyMatch(Difference::writes))
+                .anyMatch(ddl ->
+                        history.transactionOf(event).stream()
+                                .anyMatch(own ->
+                                        own.step().kind() == Kind.QUERY && own.end() <= ddl.end()));
+    }
+
+    private static boolean waitedInFunction(Event event) {
+        return event.waited() && event.matches(CALLS_FUNCTION);
+    }
+
+    private static boolean deadlocks(Oracle oracle) {
+        return oracle.saw(theirs -> theirs.failedWith("40P01"));
+    }
+
+    private static boolean cannotWrite(History history, Event query) {
+        Event first = history.transactionOf(query).getFirst();
+        return first.equals(query) || first.step().sql().equals("BEGIN READ ONLY");
+    }
+
+    private static boolean mayIgnoreDdl(History history, Event event, Oracle oracle) {
         return event.step().kind() == Kind.QUERY
                 && !event.failed()
                 && precedesWrites(history, event)
+                && (cannotWrite(history, event)
+                        || !history.settings(event).isolation().equals(Schedule.READ_COMMITTED)
+                        || waitedInFunction(event)
+                        || isPassedByWriter(history, event)
+                        || deadlocks(oracle))
                 && concurrentDdl(history, event)
                         .anyMatch(ddl ->
                                 ddl.matches(KEEPS_ROWS)
