@@ -147,8 +147,8 @@ record ConstraintReads(
     }
 
     @Override
-    public UpsertLocks upsertLocks(boolean updates) {
-        return new UpsertLocking(parts, view, locking, this, updates);
+    public UpsertLocks upsertLocks(boolean updates, boolean rechecks) {
+        return new UpsertLocking(parts, view, locking, this, updates, rechecks);
     }
 
     @Override

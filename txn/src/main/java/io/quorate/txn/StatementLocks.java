@@ -58,7 +58,7 @@ final class StatementLocks {
     /// They are in the order of the writes.
     private final Map<ByteSlice, RowLock> deferred = new LinkedHashMap<>();
 
-    /// The rows that [#lockLatest] has locked at a later timestamp than the snapshot. Null if there are none.
+    /// The rows that [#lockLatest] or an upsert has locked at a later timestamp than the snapshot. Null if there are none.
     private @Nullable LockLog rechecked;
 
     /// A snapshot that has the locked version of each rechecked row.
@@ -172,12 +172,27 @@ final class StatementLocks {
                 states.set(i, RowState.MISSING);
                 continue;
             }
-            if (rechecked == null) {
-                rechecked = new LockLog();
-            }
-            rechecked.put(key, held);
+            noteRechecked(key, held);
             states.set(i, value.equals(seen.get(i)) ? RowState.UNCHANGED : RowState.CHANGED);
         }
+    }
+
+    /// Notes that the statement has read the keys which it locked since a mark at a later snapshot than its own.
+    void noteRechecked(int mark, Snapshot later) {
+        if (afterRechecks == null || later.timestamp().isAfter(afterRechecks.timestamp())) {
+            afterRechecks = later;
+        }
+        for (int position = mark; position < locks.table().mark(); position++) {
+            LockLog.Entry entry = locks.table().entryAt(position);
+            noteRechecked(entry.key(), entry.lock());
+        }
+    }
+
+    private void noteRechecked(ByteSlice key, HeldLock held) {
+        if (rechecked == null) {
+            rechecked = new LockLog();
+        }
+        rechecked.put(key, held);
     }
 
     /// Whether one of the rows may have another key by now. A row that seems changed may be one that has taken its old key.

@@ -25,6 +25,7 @@ final class UpsertLocking implements UpsertLocks {
     private final StatementLocks locking;
     private final ConstraintReads constraints;
     private final boolean updates;
+    private final boolean rechecks;
     private final RestartableRun run;
 
     /// The keys whose writers the last lookup has waited for.
@@ -38,11 +39,13 @@ final class UpsertLocking implements UpsertLocks {
             StatementView view,
             StatementLocks locking,
             ConstraintReads constraints,
-            boolean updates) {
+            boolean updates,
+            boolean rechecks) {
         this.constraints = constraints;
         this.parts = parts;
         this.locking = locking;
         this.updates = updates;
+        this.rechecks = rechecks;
         locks = parts.locks();
         run = locking.run();
         this.view = view;
@@ -63,6 +66,10 @@ final class UpsertLocking implements UpsertLocks {
         }
         run.noteSkipped(awaited);
         if (newer == null) {
+            return Outcome.DECIDED;
+        }
+        if (rechecks) {
+            locking.noteRechecked(before.held(), newer);
             return Outcome.DECIDED;
         }
         if (updates) {

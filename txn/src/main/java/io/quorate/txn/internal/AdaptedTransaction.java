@@ -267,7 +267,7 @@ public class AdaptedTransaction
     }
 
     @Override
-    public UpsertLocks upsertLocks(boolean updates) {
+    public UpsertLocks upsertLocks(boolean updates, boolean rechecks) {
         return this;
     }
 

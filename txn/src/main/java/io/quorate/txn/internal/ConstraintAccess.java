@@ -70,7 +70,8 @@ public interface ConstraintAccess {
     void awaitWriters(List<ByteSlice> keys);
 
     /// @param updates whether the statement updates the rows that exist
-    UpsertLocks upsertLocks(boolean updates);
+    /// @param rechecks whether DO UPDATE goes on with a newer row, which [StatementAccess#atLockedVersion] then reads and writes
+    UpsertLocks upsertLocks(boolean updates, boolean rechecks);
 
     /// Declares that the running statement only inserts rows from the client, as COPY does, and cannot run again. At READ
     /// COMMITTED their keys then conflict with rows that exist, but not with rows that were deleted since its snapshot.

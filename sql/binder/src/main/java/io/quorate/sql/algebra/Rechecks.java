@@ -1,13 +1,23 @@
 package io.quorate.sql.algebra;
 
+import io.quorate.sql.algebra.BoundStatement.BoundConflict;
+import io.quorate.sql.algebra.BoundStatement.BoundInsert;
+import io.quorate.sql.algebra.BoundStatement.MergeBranch;
 import io.quorate.sql.algebra.Expr.ColumnRef;
 import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.type.SqlType;
+import io.quorate.txn.api.WaitPolicy;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -28,6 +38,9 @@ public final class Rechecks {
 
     /// The number of the lock and the position in its scan, for each negative slot from -1 down.
     private final List<NewestColumn> newest = new ArrayList<>();
+
+    /// The conditions of the original relation that the recheck evaluates again.
+    private final List<Expr> repeated = new ArrayList<>();
 
     private record NewestColumn(int lock, int position) {}
 
@@ -58,8 +71,27 @@ public final class Rechecks {
         }
 
         Traced and(Expr condition) {
-            return new Traced(
-                    rel, slots, values, concat(conditions, Exprs.conjuncts(rechecked(condition))));
+            List<Expr> more = Exprs.conjuncts(condition).stream().map(this::retested).toList();
+            return new Traced(rel, slots, values, concat(conditions, more));
+        }
+
+        /// An IN with a volatile subquery still holds if its operand is unchanged. That spares the subquery a second run where
+        /// the plan has made it a join.
+        private Expr retested(Expr conjunct) {
+            if (conjunct instanceof Expr.Subquery in
+                    && in.initPlan() != 0
+                    && in.kind() == Expr.SubqueryKind.ANY
+                    && in.left().size() == 1
+                    && in.left().getFirst() instanceof ColumnRef operand) {
+                Callee equality = in.comparisons().getFirst();
+                List<SqlType> types = equality.argumentTypes();
+                if (equality.isOperator("=") && types.getFirst().sameTypeAs(types.getLast())) {
+                    Expr isUnchanged =
+                            new Expr.Call(equality, List.of(rechecked(operand), moved(operand)));
+                    return new Expr.Or(List.of(isUnchanged, rechecked(conjunct)));
+                }
+            }
+            return rechecked(conjunct);
         }
 
         Traced mapped(UnaryOperator<Expr> mapping) {
@@ -73,33 +105,83 @@ public final class Rechecks {
 
     private Rechecks() {}
 
-    /// Gives the locks of a query their rechecks. Those of its subqueries get theirs when they are planned.
+    /// Gives the locks of a query and of its uncorrelated subqueries their rechecks. Those of the other subqueries get theirs
+    /// when they are planned, since the optimizer may still replace their arguments.
     ///
     /// @param outerTables the common tables around the query, by id
+    /// @param hasPickedArguments whether its arguments may come from a query that [picks its rows][#picksForLocks]
     /// @param mapping is applied to the expressions of each recheck
     public static Rel attach(
-            Rel query, Map<Integer, Rel> outerTables, UnaryOperator<Expr> mapping) {
-        return hasLocks(query)
-                ? attach(query, !RowPicking.occursIn(query, outerTables), mapping)
-                : query;
+            Rel query,
+            Map<Integer, Rel> outerTables,
+            boolean hasPickedArguments,
+            UnaryOperator<Expr> mapping) {
+        if (!hasLocks(query)) {
+            return query;
+        }
+        Map<Integer, Rel> tables = new HashMap<>(outerTables);
+        for (Rel.With with : partsOf(query, Rel.With.class)) {
+            with.tables().forEach(table -> tables.put(table.id(), table.rel()));
+        }
+        Rel whole = mapUncorrelated(query, inner -> attach(inner, tables, false, mapping));
+        boolean isPicked = hasPickedArguments && Rels.isCorrelated(query);
+        return mapLocks(whole, lock -> withRecheck(lock, whole, tables, isPicked, mapping));
     }
 
-    private static boolean hasLocks(Rel rel) {
-        return rel instanceof Rel.LockRows || rel.inputs().stream().anyMatch(Rechecks::hasLocks);
+    /// Whether a query has locks, at any depth, and picks rows as [RowPicking] describes.
+    public static boolean picksForLocks(Rel query, Map<Integer, Rel> outerTables) {
+        return hasLocks(query) && RowPicking.occursIn(query, outerTables);
     }
 
-    private static Rel attach(Rel rel, boolean mayReplaceRestart, UnaryOperator<Expr> mapping) {
-        if (!hasLocks(rel)) {
-            return rel;
-        }
-        Rel done =
-                rel.withInputs(
-                        rel.inputs().stream()
-                                .map(input -> attach(input, mayReplaceRestart, mapping))
-                                .toList());
-        if (!(done instanceof Rel.LockRows lock)) {
-            return done;
-        }
+    private static boolean hasLocks(Rel query) {
+        return !partsOf(query, Rel.LockRows.class).isEmpty();
+    }
+
+    /// The relations of one kind in a query and its subqueries.
+    private static <T extends Rel> List<T> partsOf(Rel query, Class<T> kind) {
+        List<T> parts = new ArrayList<>();
+        Rels.walk(
+                query,
+                rel -> {
+                    if (kind.isInstance(rel)) {
+                        parts.add(kind.cast(rel));
+                    }
+                });
+        return parts;
+    }
+
+    private static Rel mapUncorrelated(Rel rel, UnaryOperator<Rel> mapping) {
+        UnaryOperator<Expr> mapped =
+                each ->
+                        each instanceof Expr.Subquery subquery && subquery.arguments().isEmpty()
+                                ? subquery.withQuery(
+                                        mapping.apply(subquery.query()), subquery.type())
+                                : each;
+        return mapInputs(rel, input -> mapUncorrelated(input, mapping))
+                .mapExpressions(expr -> Exprs.rewrite(expr, mapped));
+    }
+
+    /// Replaces the locks that have no recheck yet, from the leaves up.
+    private static Rel mapLocks(Rel rel, Function<Rel.LockRows, Rel> mapping) {
+        Rel done = mapInputs(rel, input -> mapLocks(input, mapping));
+        return done instanceof Rel.LockRows lock && lock.recheck() == null
+                ? mapping.apply(lock)
+                : done;
+    }
+
+    private static Rel mapInputs(Rel rel, UnaryOperator<Rel> mapping) {
+        return rel.inputs().isEmpty()
+                ? rel
+                : rel.withInputs(rel.inputs().stream().map(mapping).toList());
+    }
+
+    /// @param query has the lock
+    private static Rel withRecheck(
+            Rel.LockRows lock,
+            Rel query,
+            Map<Integer, Rel> tables,
+            boolean isPicked,
+            UnaryOperator<Expr> mapping) {
         Map<Integer, Integer> keys = new HashMap<>();
         for (int number = 0; number < lock.targets().size(); number++) {
             keys.put(lock.targets().get(number).keySlot(), number);
@@ -109,7 +191,14 @@ public final class Rechecks {
         if (traced == null || builder.scans.size() < lock.targets().size()) {
             return lock;
         }
-        Rel.Recheck recheck = builder.finish(traced, mayReplaceRestart).mapExpressions(mapping);
+        RowPicking picking = new RowPicking(tables, builder.repeated);
+        if (waitsForRowsReadTwice(lock, query) && picking.picks(lock.input(), new BitSet())) {
+            // Without a recheck, a cursor locks its rows at once, and so can run again.
+            return lock;
+        }
+        Rel.Recheck recheck =
+                builder.finish(traced, !isPicked && !picking.picks(query, new BitSet()))
+                        .mapExpressions(mapping);
         if (recheck.values().size() == lock.types().size()) {
             return new Rel.LockRows(traced.rel(), lock.targets(), recheck);
         }
@@ -122,35 +211,91 @@ public final class Rechecks {
                 columnsOf(lock).stream().map(traced::moved).toList());
     }
 
+    /// Whether the query has a second scan of a table that it locks without SKIP LOCKED.
+    private static boolean waitsForRowsReadTwice(Rel.LockRows lock, Rel query) {
+        List<Long> read =
+                partsOf(query, Rel.Scan.class).stream().map(scan -> scan.relation().oid()).toList();
+        return lock.targets().stream()
+                .filter(target -> target.waitPolicy() != WaitPolicy.SKIP_LOCKED)
+                .anyMatch(target -> Collections.frequency(read, target.table().oid()) > 1);
+    }
+
+    /// Whether the recheck of a change needs the common tables of its source to stand around the whole change. It would
+    /// otherwise have to run a volatile one a second time.
+    public static boolean needsTablesAround(Rel.With source, Map<Integer, Rel> outerTables) {
+        return !isRepeatable(source)
+                && partsOf(source.body(), Rel.class).stream()
+                        .flatMap(rel -> Rels.expressions(rel).stream())
+                        .anyMatch(expr -> Exprs.any(expr, each -> reads(each, source)))
+                && !RowPicking.occursIn(source, outerTables);
+    }
+
     /// Returns the recheck for the source of an UPDATE or DELETE; null if the statement has to run again instead.
     public static Rel.@Nullable Recheck ofChange(
             Rel source, int keySlot, Map<Integer, Rel> outerTables) {
-        if (RowPicking.occursIn(source, outerTables)) {
-            return null;
-        }
+        return ofChange(source, keySlot, List.of(), outerTables);
+    }
+
+    /// @param later the conditions that the change itself evaluates for the newest version
+    private static Rel.@Nullable Recheck ofChange(
+            Rel source, int keySlot, List<Expr> later, Map<Integer, Rel> outerTables) {
         Rechecks builder = new Rechecks();
         Traced traced = builder.trace(source, Map.of(keySlot, 0), false);
-        return traced == null || traced.rel().types().size() != source.types().size()
+        if (traced == null || traced.rel().types().size() != source.types().size()) {
+            return null;
+        }
+        RowPicking picking = new RowPicking(outerTables, concat(builder.repeated, later));
+        return picking.picks(source, new BitSet()) || later.stream().anyMatch(picking::picks)
                 ? null
                 : builder.finish(traced, true);
     }
 
-    /// As [#ofChange], for the matched rows of a MERGE. Its conditions tell whether a row still matches. There is none with
-    /// NOT MATCHED BY SOURCE, where a row that ceases to match would need two actions.
-    public static Rel.@Nullable Recheck ofMerge(Rel source, Map<Integer, Rel> outerTables) {
-        Rel body = source instanceof Rel.With with ? with.body() : source;
-        if (!(body instanceof Rel.Join join)
-                || (join.kind() != JoinKind.INNER && join.kind() != JoinKind.LEFT)) {
+    /// As [#ofChange], for the rows of a MERGE that have a row of the table. One that ceases to match fails the conditions, or
+    /// with [NOT MATCHED BY SOURCE][#keepsTarget] gets NULLs for the data source.
+    public static Rel.@Nullable Recheck ofMerge(
+            Rel source, List<MergeBranch> branches, Map<Integer, Rel> outerTables) {
+        if (!(bodyOf(source) instanceof Rel.Join join)) {
             return null;
         }
-        Rel matches = new Rel.Join(JoinKind.INNER, join.left(), join.right(), join.condition());
+        JoinKind kind = keepsTarget(source) ? JoinKind.RIGHT : JoinKind.INNER;
+        Rel matches = new Rel.Join(kind, join.left(), join.right(), join.condition());
+        List<Expr> conditions = new ArrayList<>();
+        for (MergeBranch branch : branches) {
+            if (branch.matched() && branch.condition() != null) {
+                conditions.add(branch.condition());
+            }
+        }
         return ofChange(
                 source instanceof Rel.With with ? new Rel.With(with.tables(), matches) : matches,
                 source.types().size() - 1,
+                conditions,
                 outerTables);
     }
 
-    /// Places the newest versions after the outdated row.
+    /// Whether the source of a MERGE has the rows of the table that match none of the data source.
+    public static boolean keepsTarget(Rel source) {
+        return bodyOf(source) instanceof Rel.Join join
+                && (join.kind() == JoinKind.RIGHT || join.kind() == JoinKind.FULL);
+    }
+
+    private static Rel bodyOf(Rel source) {
+        return source instanceof Rel.With with ? with.body() : source;
+    }
+
+    /// Whether an upsert may update the newest version of a row instead of running again.
+    public static boolean servesUpsert(
+            BoundInsert insert, BoundConflict conflict, Map<Integer, Rel> outerTables) {
+        BitSet arbiters = new BitSet();
+        for (IndexDescriptor index : conflict.arbiters()) {
+            Arrays.stream(insert.table().positionsOf(index)).forEach(arbiters::set);
+        }
+        List<Expr> where = conflict.where() == null ? List.of() : List.of(conflict.where());
+        RowPicking picking = new RowPicking(outerTables, where);
+        return !picking.picks(insert.source(), arbiters.get(0, insert.source().types().size()))
+                && where.stream().noneMatch(picking::picks);
+    }
+
+    /// Places the newest versions after the outdated row. The conditions that cannot fail come first, since they may guard others.
     private Rel.Recheck finish(Traced traced, boolean mayReplaceRestart) {
         List<Expr> values = new ArrayList<>(columnsOf(traced.rel()));
         List<Integer> firstSlots = new ArrayList<>();
@@ -158,9 +303,6 @@ public final class Rechecks {
         for (Rel.Scan scan : scans.values()) {
             firstSlots.add(width);
             width += scan.types().size();
-        }
-        for (int i = 0; i < traced.slots().size(); i++) {
-            values.set(traced.slots().get(i), traced.values().get(i));
         }
         IntUnaryOperator placed =
                 slot -> {
@@ -170,9 +312,18 @@ public final class Rechecks {
                     NewestColumn column = newest.get(-1 - slot);
                     return firstSlots.get(column.lock()) + column.position();
                 };
+        Traced done = traced.mapped(expr -> Exprs.mapSlots(expr, placed));
+        for (int i = 0; i < done.slots().size(); i++) {
+            values.set(done.slots().get(i), done.values().get(i));
+        }
+        List<Expr> conditions =
+                done.conditions().stream().sorted(Comparator.comparing(Rechecks::mayFail)).toList();
         return new Rel.Recheck(
-                        List.copyOf(scans.values()), traced.conditions(), values, mayReplaceRestart)
-                .mapExpressions(expr -> Exprs.mapSlots(expr, placed));
+                List.copyOf(scans.values()), conditions, List.copyOf(values), mayReplaceRestart);
+    }
+
+    private static boolean mayFail(Expr condition) {
+        return !GuardedConditions.canDeferError(condition) || GuardedConditions.mayFail(condition);
     }
 
     /// Returns null if a locked row does not reach the relation's output by itself.
@@ -191,6 +342,7 @@ public final class Rechecks {
             }
             case Rel.Filter(Rel input, Expr condition) -> {
                 Traced in = trace(input, keys, isLateral);
+                repeated.add(condition);
                 yield in == null
                         ? null
                         : in.and(condition).below(new Rel.Filter(in.rel(), in.moved(condition)));
@@ -285,7 +437,7 @@ public final class Rechecks {
         }
         List<Expr> conditions =
                 in.conditions().stream()
-                        .filter(condition -> mayChange(condition, isLateral))
+                        .filter(each -> mayChange(each, isLateral) || Exprs.callsRoutine(each))
                         .map(condition -> carried(condition, outputs))
                         .toList();
         return new Traced(
@@ -388,6 +540,7 @@ public final class Rechecks {
             List<Expr> optional = nullUnless(matches, left.values());
             return new Traced(rel, slots, concat(optional, shifted.values()), shifted.conditions());
         }
+        repeated.add(condition);
         return new Traced(
                 rel,
                 slots,
@@ -430,11 +583,7 @@ public final class Rechecks {
         if (body == null) {
             return null;
         }
-        boolean isRepeatable =
-                with.tables().stream()
-                        .noneMatch(table ->
-                                Rels.isVolatile(table.rel()) || Rels.isCorrelated(table.rel()));
-        if (!isRepeatable
+        if (!isRepeatable(with)
                 && concat(body.values(), body.conditions()).stream()
                         .anyMatch(expr -> Exprs.any(expr, each -> reads(each, with)))) {
             return null;
@@ -448,6 +597,11 @@ public final class Rechecks {
                                 : each;
         return body.mapped(expr -> Exprs.rewrite(expr, closed))
                 .below(new Rel.With(with.tables(), body.rel()));
+    }
+
+    private static boolean isRepeatable(Rel.With with) {
+        return with.tables().stream()
+                .noneMatch(table -> Rels.isVolatile(table.rel()) || Rels.isCorrelated(table.rel()));
     }
 
     private static boolean reads(Expr expr, Rel.With with) {

@@ -1,31 +1,39 @@
 package io.quorate.sql.algebra;
 
 import io.quorate.sql.function.Volatility;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Finds out whether a query picks its rows by comparing them with others: through a LIMIT, an aggregate, a window function or
 /// DISTINCT ON, or through a routine that may have one of those inside.
 ///
 /// A recheck would be wrong for such a query. `WHERE id = (SELECT id FROM job WHERE state = 'new' LIMIT 1)` still holds for a job
 /// that another transaction has just taken, because the subquery keeps its snapshot. An aggregate that no condition reads picks
-/// nothing.
+/// nothing. Neither does a routine that the recheck calls again, since it then sees the other transaction.
 final class RowPicking {
     /// The queries of the common tables in scope, by id.
     private final Map<Integer, Rel> commonTables;
 
-    private RowPicking(Map<Integer, Rel> outerTables) {
+    /// The conditions that are evaluated again for a changed row. Looked up by identity only.
+    private final Set<Expr> rechecked = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    RowPicking(Map<Integer, Rel> outerTables, List<Expr> rechecked) {
         commonTables = new HashMap<>(outerTables);
+        this.rechecked.addAll(rechecked);
     }
 
     static boolean occursIn(Rel query, Map<Integer, Rel> outerTables) {
-        return new RowPicking(outerTables).picks(query, new BitSet());
+        return new RowPicking(outerTables, List.of()).picks(query, new BitSet());
     }
 
     /// @param tested the columns that conditions read
-    private boolean picks(Rel rel, BitSet tested) {
+    boolean picks(Rel rel, BitSet tested) {
         return switch (rel) {
             case Rel.Limit limit -> cutsRows(limit) || picks(limit.input(), tested);
             case Rel.Aggregate aggregate ->
@@ -64,8 +72,9 @@ final class RowPicking {
             }
             case Rel.TableFunction _, Rel.Values _ ->
                     Rels.expressions(rel).stream().anyMatch(this::picks);
-            // A policy only hides rows, and a change has locked those that it returns.
-            case Rel.Scan _, Rel.SecuredScan _, Rel.Change _ -> false;
+            case Rel.Change change -> !tested.isEmpty() && picksInChange(change.statement());
+            // A policy only hides rows.
+            case Rel.Scan _, Rel.SecuredScan _ -> false;
             case Rel.Sort _, Rel.LockRows _, Rel.SetOperation _ ->
                     rel.inputs().stream().anyMatch(input -> picks(input, tested));
         };
@@ -78,6 +87,16 @@ final class RowPicking {
                         && !(limit.offset() instanceof Expr.Constant offset
                                 && offset.value() instanceof Long rows
                                 && rows == 0));
+    }
+
+    /// A change may return values that it has picked from rows which it does not lock.
+    private boolean picksInChange(BoundStatement change) {
+        List<Rel> queries = new ArrayList<>();
+        change.mapQueries(query -> {
+            queries.add(query);
+            return query;
+        });
+        return queries.stream().anyMatch(query -> picks(query, allOf(query)));
     }
 
     private boolean picksThrough(List<Expr> outputs, Rel input, BitSet tested) {
@@ -93,9 +112,17 @@ final class RowPicking {
                 || picks(right, read.get(width, width + right.types().size()));
     }
 
-    private boolean picks(Expr condition) {
+    boolean picks(Expr condition) {
+        return rechecked.contains(condition)
+                ? Exprs.conjuncts(condition).stream()
+                        .filter(Exprs::containsSubquery)
+                        .anyMatch(this::picksInValue)
+                : picksInValue(condition);
+    }
+
+    private boolean picksInValue(Expr value) {
         return Exprs.any(
-                condition,
+                value,
                 each ->
                         Exprs.callsItself(each, RowPicking::mayReadTables)
                                 || (each instanceof Expr.Subquery subquery

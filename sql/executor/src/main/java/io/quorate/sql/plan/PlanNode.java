@@ -464,13 +464,15 @@ public sealed interface PlanNode {
     /// @param inferred whether the statement named them
     /// @param positions of the columns that change, in the order of `values`
     /// @param values over the row there followed by the one to insert, as `filter` is
+    /// @param mayRecheck false if a row that has changed since the snapshot always makes DO UPDATE run again
     record OnConflict(
             List<IndexDescriptor> arbiters,
             boolean inferred,
             boolean updates,
             int[] positions,
             List<Scalar> values,
-            @Nullable Scalar filter) {}
+            @Nullable Scalar filter,
+            boolean mayRecheck) {}
 
     /// @param positions of the columns that change, in the order of `values`
     /// @param recheck as in [LockRows]
@@ -494,10 +496,12 @@ public sealed interface PlanNode {
             implements Single {}
 
     /// @param branches of those for a row the first whose condition holds is done
-    /// @param recheck as in [LockRows], for a row with a match
+    /// @param recheck as in [LockRows], for an input row that has a row of the table
+    /// @param keepsTarget whether the input has the table's rows without a match, which are NULL in the last column of the data source
     record Merge(
             PlanNode input,
             @Nullable RecheckPlan recheck,
+            boolean keepsTarget,
             ChangedTable table,
             List<MergeBranch> branches,
             @Nullable List<Scalar> returning,

@@ -57,6 +57,9 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     /// The common tables around the whole statement, by id.
     private final Map<Integer, Rel> statementTables = new HashMap<>();
 
+    /// Whether a query so far picks rows, which it may pass to a correlated subquery that locks them.
+    private boolean picksForLocks;
+
     private final Map<Rel, CostedPlan> laterals = new IdentityHashMap<>(2);
     private final Map<PlanNode, Cost> costs = new IdentityHashMap<>(2);
     private final List<TableRead> reads = new ArrayList<>();
@@ -103,9 +106,17 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
                 expr,
                 each ->
                         each instanceof Expr.Subquery subquery
-                                ? subquery.withQuery(
-                                        expansion.apply(subquery.query()), subquery.type())
+                                ? subquery.withQuery(expanded(subquery), subquery.type())
                                 : each);
+    }
+
+    private Rel expanded(Expr.Subquery subquery) {
+        Rel query = subquery.query();
+        return expansion.apply(subquery.arguments().isEmpty() ? withRechecks(query) : query);
+    }
+
+    private Rel withRechecks(Rel query) {
+        return Rechecks.attach(query, statementTables, picksForLocks, this::expandSubqueries);
     }
 
     private RecheckPlan planLater(Rel.Recheck recheck) {
@@ -223,7 +234,8 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     }
 
     private CostedPlan optimize(Rel bound, boolean firstRowOnly) {
-        Rel rechecked = Rechecks.attach(bound, statementTables, this::expandSubqueries);
+        Rel rechecked = withRechecks(bound);
+        picksForLocks |= Rechecks.picksForLocks(bound, statementTables);
         Rel query = QueryNormalizer.apply(expansion.apply(rechecked), rules);
         CostedPlan fast =
                 rules.contains(PlannerRule.FAST_PATH) ? FastPath.plan(query, builder) : null;

@@ -94,10 +94,22 @@ final class StatementPlanner {
         return switch (statement) {
             case BoundQuery query -> queries.plan(query.rel());
             case BoundInsert insert -> with(insert.with(), () -> insert(insert));
-            case BoundUpdate update -> with(update.with(), () -> update(update));
-            case BoundDelete delete -> with(delete.with(), () -> delete(delete));
-            case BoundMerge merge -> with(merge.with(), () -> merge(merge));
+            case BoundUpdate update ->
+                    with(update.with(), update.source(), rows -> update(update, rows));
+            case BoundDelete delete ->
+                    with(delete.with(), delete.source(), rows -> delete(delete, rows));
+            case BoundMerge merge -> with(merge.with(), merge.source(), rows -> merge(merge, rows));
         };
+    }
+
+    /// Plans a change from its source, whose WITH queries move around the change if the recheck has to share them.
+    private PlanNode with(
+            List<Rel.CommonTable> tables, Rel source, Function<Rel, PlanNode> planChange) {
+        return tables.isEmpty()
+                        && source instanceof Rel.With own
+                        && Rechecks.needsTablesAround(own, queries.statementTables())
+                ? with(own.tables(), () -> planChange.apply(own.body()))
+                : with(tables, () -> planChange.apply(source));
     }
 
     /// The WITH queries come first, because the body's estimates depend on theirs.
@@ -126,12 +138,13 @@ final class StatementPlanner {
                                                         positions(conflict.assignments()))
                                         ? trees.anyOf(tree)
                                         : trees.membersTaking(tree, insert.source())),
-                conflict(insert.conflict()),
+                conflict(insert),
                 returning(insert.returns(), insert.returning()),
                 source.rows());
     }
 
-    private PlanNode.@Nullable OnConflict conflict(@Nullable BoundConflict conflict) {
+    private PlanNode.@Nullable OnConflict conflict(BoundInsert insert) {
+        BoundConflict conflict = insert.conflict();
         if (conflict == null) {
             return null;
         }
@@ -143,7 +156,9 @@ final class StatementPlanner {
                 conflict.updates(),
                 positions(conflict.assignments()),
                 values(conflict.assignments()),
-                where == null ? null : compiler.compile(where));
+                where == null ? null : compiler.compile(where),
+                conflict.updates()
+                        && Rechecks.servesUpsert(insert, conflict, queries.statementTables()));
     }
 
     private static int[] positions(List<Assignment> assignments) {
@@ -154,11 +169,11 @@ final class StatementPlanner {
         return compiler().compileAll(assignments.stream().map(Assignment::value).toList());
     }
 
-    private PlanNode update(BoundUpdate update) {
-        PlanNode source = queries.plan(update.source());
+    private PlanNode update(BoundUpdate update, Rel rows) {
+        PlanNode source = queries.plan(rows);
         return new PlanNode.Update(
                 source,
-                recheck(update.source(), update.table()),
+                recheck(rows, update.table()),
                 table(
                         update.reached(),
                         tree ->
@@ -176,18 +191,18 @@ final class StatementPlanner {
                 Rechecks.ofChange(source, table.columns().size(), queries.statementTables()));
     }
 
-    private PlanNode delete(BoundDelete delete) {
-        PlanNode source = queries.plan(delete.source());
+    private PlanNode delete(BoundDelete delete, Rel rows) {
+        PlanNode source = queries.plan(rows);
         return new PlanNode.Delete(
                 source,
-                recheck(delete.source(), delete.table()),
+                recheck(rows, delete.table()),
                 table(delete.reached(), trees::membersRead),
                 returning(delete.returns(), delete.returning()),
                 source.rows());
     }
 
-    private PlanNode merge(BoundMerge merge) {
-        PlanNode source = queries.plan(merge.source());
+    private PlanNode merge(BoundMerge merge, Rel rows) {
+        PlanNode source = queries.plan(rows);
         ScalarCompiler compiler = compiler();
         List<PlanNode.MergeBranch> branches = new ArrayList<>();
         for (MergeBranch branch : merge.branches()) {
@@ -211,7 +226,9 @@ final class StatementPlanner {
         }
         return new PlanNode.Merge(
                 source,
-                queries.planRecheck(Rechecks.ofMerge(merge.source(), queries.statementTables())),
+                queries.planRecheck(
+                        Rechecks.ofMerge(rows, merge.branches(), queries.statementTables())),
+                Rechecks.keepsTarget(rows),
                 table(
                         merge.reached(),
                         tree ->

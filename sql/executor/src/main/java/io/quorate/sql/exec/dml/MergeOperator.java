@@ -18,6 +18,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.HeapSize;
 import io.quorate.txn.internal.StatementAccess;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
@@ -117,24 +118,34 @@ public final class MergeOperator extends ChangeOperator {
                     ByteSlice key = keyOf(row);
                     @Nullable Object[] current =
                             gone.contains(key) ? null : rechecker.current(row, List.of(key));
-                    choice = chooseAgain(choice, current, rechecker);
+                    chooseAgain(choice, current, rechecker).forEach(action);
+                } else {
+                    action.accept(choice);
                 }
-                action.accept(choice);
             }
         }
     }
 
-    /// As in PostgreSQL, a row of the source whose match is gone, or fails its recheck, counts as not matched.
+    /// As in PostgreSQL, a row of the source whose match is gone, or fails its recheck, counts as not matched. With NOT MATCHED
+    /// BY SOURCE, both rows of a match that has ended get an action.
     ///
-    /// @param current the row after its lock and recheck; null in those two cases
-    private Choice chooseAgain(
+    /// @param current the row after its lock and recheck; null if the table's row is gone or fails that
+    private List<Choice> chooseAgain(
             Choice first, @Nullable Object @Nullable [] current, Rechecker rechecker) {
+        List<Choice> choices = new ArrayList<>(2);
         if (current != null) {
-            return rechecker.hasChanged(keyOf(current)) ? choose(current) : first;
+            choices.add(rechecker.hasChanged(keyOf(current)) ? choose(current) : first);
         }
-        @Nullable Object[] unmatched = first.row().clone();
-        Arrays.fill(unmatched, unmatched.length - 1 - width, unmatched.length, null);
-        return choose(unmatched);
+        if (hasSource(first.row()) && (current == null || !hasSource(current))) {
+            @Nullable Object[] unmatched = first.row().clone();
+            Arrays.fill(unmatched, unmatched.length - 1 - width, unmatched.length, null);
+            choices.add(choose(unmatched));
+        }
+        return choices;
+    }
+
+    private boolean hasSource(@Nullable Object[] row) {
+        return !node.keepsTarget() || row[row.length - 2 - width] != null;
     }
 
     private boolean changesMatch(Choice choice) {
@@ -149,28 +160,35 @@ public final class MergeOperator extends ChangeOperator {
         StatementAccess statement = frame().context().statement();
         Set<ByteSlice> taken = new HashSet<>();
         try (Account takenKeys = frame().run().workspace().spillable()) {
+            Consumer<Choice> act =
+                    choice ->
+                            statement
+                                    .beforeStatement(() -> decide(choice, writer, taken, takenKeys))
+                                    .filter(change ->
+                                            rechecker != null || lock(choice.row(), change))
+                                    .ifPresent(change ->
+                                            carryOut(
+                                                    Collections.<@Nullable Object[]>singletonList(
+                                                            flatten(change)),
+                                                    writer));
             ChangeInput.forEach(
                     node.input(),
                     input,
                     frame(),
                     row -> {
                         Choice first = statement.beforeStatement(() -> choose(row));
-                        Choice choice = rechecker == null ? first : lockAndChoose(first, rechecker);
-                        statement
-                                .beforeStatement(() -> decide(choice, writer, taken, takenKeys))
-                                .filter(change -> rechecker != null || lock(row, change))
-                                .ifPresent(change ->
-                                        carryOut(
-                                                Collections.<@Nullable Object[]>singletonList(
-                                                        flatten(change)),
-                                                writer));
+                        if (rechecker == null) {
+                            act.accept(first);
+                        } else {
+                            lockAndChoose(first, rechecker).forEach(act);
+                        }
                     });
         }
     }
 
-    private Choice lockAndChoose(Choice first, Rechecker rechecker) {
+    private List<Choice> lockAndChoose(Choice first, Rechecker rechecker) {
         if (!changesMatch(first)) {
-            return first;
+            return List.of(first);
         }
         @Nullable Object[] current =
                 TargetRows.lockBetweenWrites(

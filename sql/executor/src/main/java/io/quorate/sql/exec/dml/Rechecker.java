@@ -2,8 +2,13 @@ package io.quorate.sql.exec.dml;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
+import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -13,6 +18,7 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.RowArrays;
 import io.quorate.sql.exec.scan.TableScanOperator;
 import io.quorate.sql.exec.spill.Account;
+import io.quorate.sql.function.Volatility;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.RecheckPlan;
 import io.quorate.sql.plan.Scalar;
@@ -26,6 +32,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,25 +100,61 @@ final class Rechecker {
                 }
                 versions.add(new KeyValue(key, value));
             }
-            return evaluate(plan, row, versions, frame);
+            @Nullable Object[] current = evaluate(plan, row, versions, frame);
+            if (current != null) {
+                requireRoutinesAgree(withVersions(plan, row, versions));
+            }
+            return current;
         });
+    }
+
+    /// Ends the run unless the conditions that call a STABLE routine also hold at a snapshot that has the change. At the
+    /// statement's snapshot, such a routine would go on picking a job that is taken.
+    private void requireRoutinesAgree(@Nullable Object[] row) {
+        for (Scalar condition : plannedFor(plan, frame).conditions()) {
+            if (callsStableRoutine(condition.expr())
+                    && !statement.atLockedVersion(null, () -> frame.passes(condition, row))) {
+                throw new QuorateException(
+                        ErrorCode.NEWER_ROW,
+                        "could not serialize access: a function in a condition has changed its result");
+            }
+        }
+    }
+
+    /// False beside a subquery, which must keep the snapshot, and beside a call that must not be repeated.
+    private static boolean callsStableRoutine(Expr condition) {
+        Predicate<Callee> isStable =
+                callee -> callee.runsStatements() && callee.volatility() == Volatility.STABLE;
+        return Exprs.any(condition, each -> Exprs.callsItself(each, isStable))
+                && !Exprs.containsSubquery(condition)
+                && !Exprs.isVolatile(condition);
     }
 
     /// Computes a row again from the given versions of its table rows. Returns null if it no longer qualifies.
     static @Nullable Object @Nullable [] evaluate(
             RecheckPlan plan, @Nullable Object[] outdated, List<KeyValue> versions, Frame frame) {
-        RecheckPlan.Planned planned = frame.statement().kept(plan, () -> compile(plan, frame));
+        RecheckPlan.Planned planned = plannedFor(plan, frame);
         Check.that(outdated.length == planned.values().size(), "a plan keeps its query's columns");
-        @Nullable Object[] row = outdated;
-        for (int i = 0; i < versions.size(); i++) {
-            row = RowArrays.joined(row, decode(plan.tables().get(i), versions.get(i)));
-        }
+        @Nullable Object[] row = withVersions(plan, outdated, versions);
         for (Scalar condition : planned.conditions()) {
             if (!frame.passes(condition, row)) {
                 return null;
             }
         }
         return Evaluator.all(frame.evaluators(planned.values()), frame, row);
+    }
+
+    private static @Nullable Object[] withVersions(
+            RecheckPlan plan, @Nullable Object[] outdated, List<KeyValue> versions) {
+        @Nullable Object[] row = outdated;
+        for (int i = 0; i < versions.size(); i++) {
+            row = RowArrays.joined(row, decode(plan.tables().get(i), versions.get(i)));
+        }
+        return row;
+    }
+
+    private static RecheckPlan.Planned plannedFor(RecheckPlan plan, Frame frame) {
+        return frame.statement().kept(plan, () -> compile(plan, frame));
     }
 
     private static RecheckPlan.Planned compile(RecheckPlan plan, Frame frame) {

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// INSERT … ON CONFLICT. Whether a row is there is decided under locks: the keys that a new row would
 /// have in the arbiter indexes are locked before they are believed, absent ones too, so that of two
 /// statements that mean the same row one waits for the other. Where the other has committed meanwhile,
-/// DO UPDATE runs again on a snapshot that shows its row. [UpsertLocks] keeps the order of the rows.
+/// DO UPDATE runs again on a snapshot that shows its row. Its third run updates that row at once. [UpsertLocks] keeps the order of the rows.
 ///
 /// DO NOTHING locks nothing of a row that it skips, but waits for an open transaction that has changed that row.
 public final class UpsertOperator extends ChangeOperator {
@@ -66,6 +66,9 @@ public final class UpsertOperator extends ChangeOperator {
     private final TableDescriptor table;
     private final StatementAccess statement;
     private final UpsertLocks locks;
+
+    /// Whether this run updates rows that are newer than its snapshot.
+    private final boolean rechecks;
 
     // Looked up by key only. The key of the row under each arbiter key, this statement's writes
     // included;
@@ -101,7 +104,8 @@ public final class UpsertOperator extends ChangeOperator {
         this.table = node.table().rows().table();
 
         this.statement = frame.run().latest();
-        locks = statement.constraints().upsertLocks(conflict.updates());
+        rechecks = conflict.mayRecheck() && statement.rechecksRows();
+        locks = statement.constraints().upsertLocks(conflict.updates(), rechecks);
     }
 
     @Override
@@ -118,7 +122,7 @@ public final class UpsertOperator extends ChangeOperator {
         isRowByRow = triggers != null || frame().run().goesRowByRow(node);
         List<Proposal> batch = new ArrayList<>();
         ChangeInput.forEach(node.input(), input, frame(), row -> propose(row, batch, writer));
-        if (conflict.updates() && batch.size() == 1) {
+        if (conflict.updates() && batch.size() == 1 && !rechecks) {
             // No later row depends on the order, so a conflict goes straight to the next run.
             learn(batch);
             write(batch, writer);
@@ -218,9 +222,9 @@ public final class UpsertOperator extends ChangeOperator {
         tentative.clear();
         knownRows.clear();
         knownRowBytes = 0;
-        if (!conflict.updates() || isRowByRow) {
+        if (!conflict.updates() || isRowByRow || rechecks) {
             // Rows that exist are not locked, so write memory does not limit how many keys would
-            // gather here.
+            // gather here. With rechecks, those of an earlier batch may be from an older snapshot.
             known.clear();
         }
         SortedMap<ByteSlice, Arbiter> open = new TreeMap<>();
@@ -461,7 +465,11 @@ public final class UpsertOperator extends ChangeOperator {
         Arbiter arbiter = proposal.arbiters().get(obstacle);
         ByteSlice key = rowKey(proposal, obstacle);
         ByteSlice kept = knownRows.get(key);
-        ByteSlice value = kept == null ? statement.get(key) : kept;
+        ByteSlice value =
+                kept == null
+                        ? statement.<@Nullable ByteSlice>atLockedVersion(
+                                key, () -> statement.get(key))
+                        : kept;
         if (value != null) {
             @Nullable Object[] row = writer.decode(key, value);
             if (!IndexRecords.mayHaveStaleEntries(arbiter.rows().table(), arbiter.index())

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// recomputed. A volatile one runs for each row if it refers to the row, and once per invocation of the
 /// enclosing query if it refers only to queries further out. Others go through a [SubqueryCache].
 final class SubqueryEvaluator implements Evaluator {
-    private record InitPlanKey(int id) {}
+    /// The optimizer may change the kind of one copy, and with it the form of the result.
+    private record InitPlanKey(int id, Expr.SubqueryKind kind) {}
 
     /// The result that the copies of a volatile subquery share for one row.
     private static final class RowResult {
@@ -79,7 +80,7 @@ final class SubqueryEvaluator implements Evaluator {
         this.arguments = arguments;
         this.cacheKey =
                 subquery.initPlan() != 0
-                        ? new InitPlanKey(subquery.initPlan())
+                        ? new InitPlanKey(subquery.initPlan(), subquery.kind())
                         : subplan.isIndependent() ? new PlanKey(plan) : this;
         this.readsRow = !subquery.arguments().stream().allMatch(Expr.Correlated.class::isInstance);
         this.isVolatile = Rels.isVolatile(subquery.query());
