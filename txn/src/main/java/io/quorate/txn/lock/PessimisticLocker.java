@@ -127,7 +127,7 @@ public final class PessimisticLocker {
     }
 
     /// Gives back, or weakens to what is held, the locks that the transaction may have without holding them: it goes on,
-    /// and does not know that it is in anybody's way. False if no region answers soon; they are then left to its end.
+    /// and does not know that it is in anybody's way. False if a region does not answer soon; they are then left to its end.
     public boolean giveBackUnheld(LockTable table, Timestamp start) {
         table.giveUpLeftovers();
         List<ByteSlice> removed = new ArrayList<>();
@@ -147,7 +147,12 @@ public final class PessimisticLocker {
         return table.perhaps().isEmpty();
     }
 
+    /// Each batch has its own timeout, since a statement may have locked any number of rows and regions.
     private boolean giveBack(List<ByteSlice> keys, Timestamp start, @Nullable RowLock keep) {
+        return calls.batches(keys).stream().allMatch(batch -> giveBackBatch(batch, start, keep));
+    }
+
+    private boolean giveBackBatch(List<ByteSlice> keys, Timestamp start, @Nullable RowLock keep) {
         return calls.deliver(
                         keys,
                         GIVE_BACK_NANOS,
