@@ -39,7 +39,7 @@ final class CursorView implements TxnStatement.InternalView {
     private final int hiddenAtStart;
     private Snapshot snapshot;
 
-    /// Null if the cluster version was too old for them when the cursor was opened. It then searches for `moved` rows at its end.
+    /// Null if the cluster version was too old for them when the transaction began. It then searches for `moved` rows at its end.
     private final @Nullable MoveMarkers markers;
 
     private final MovedRows moved;

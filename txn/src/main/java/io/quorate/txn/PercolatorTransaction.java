@@ -7,6 +7,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.trace.Step;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
@@ -93,7 +94,8 @@ final class PercolatorTransaction implements InternalTransaction {
                         locks,
                         new LockedValues(services.env().clock()),
                         validation,
-                        readSet);
+                        readSet,
+                        ClusterFeature.ROW_MOVES.isActive(services.env()));
         statements = new StatementStack(parts, new PercolatorStatement(this, parts));
         end = new TransactionEnd(parts, statements);
     }

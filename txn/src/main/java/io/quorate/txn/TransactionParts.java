@@ -1,7 +1,6 @@
 package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.LockMode;
@@ -18,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// The state of a [PercolatorTransaction] that all its statements share.
 ///
 /// @param readSet null unless the commit validates reads
+/// @param hasMoveMarkers whether the cluster version had them when the transaction began, and so before all its snapshots
 record TransactionParts(
         Services services,
         TransactionOptions options,
@@ -27,15 +27,16 @@ record TransactionParts(
         TransactionLocks locks,
         LockedValues lockedValues,
         ReadValidation validation,
-        @Nullable ReadSet readSet) {
+        @Nullable ReadSet readSet,
+        boolean hasMoveMarkers) {
     /// Whether row locks are taken at once, instead of being checked by the commit.
     boolean isPessimistic() {
         return options.lockMode() == LockMode.PESSIMISTIC && !options.autocommit();
     }
 
-    /// Null while the cluster version does not let deletions say where their rows have moved.
+    /// Null if the transaction began before the cluster version let deletions say where their rows have moved.
     @Nullable MoveMarkers moveMarkers() {
-        return ClusterFeature.ROW_MOVES.isActive(services.env())
+        return hasMoveMarkers
                 ? new MoveMarkers(this::firstWritten, snapshots::unvalidatedReader)
                 : null;
     }

@@ -3,7 +3,10 @@ package io.quorate.tests.sim.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
 import io.quorate.tests.sim.Cluster;
+import io.quorate.tso.internal.HoldFile;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -38,23 +41,65 @@ class MovesBeforeUpgradeTest {
             b: COMMIT; SELECT n FROM t WHERE id = 7 => 1
             """;
 
+    private static final String RISE_DURING_THIRD_RUN =
+            """
+            a: BEGIN; UPDATE t SET n = 0 WHERE id = 1
+            b: BEGIN; UPDATE t SET n = n + 1 => waits for a
+            c: INSERT INTO t VALUES (4)
+            c: BEGIN; UPDATE t SET n = 0 WHERE id = 4
+            a: COMMIT
+            b meanwhile => waits for c
+            a: INSERT INTO t VALUES (5), (6)
+            a: BEGIN; UPDATE t SET n = 0 WHERE id = 5
+            c: COMMIT
+            b meanwhile => waits for a
+            c: UPDATE t SET id = 7 WHERE id = 6
+            b meanwhile => waits for a
+            c: ADMIN UPGRADE CLUSTER
+            a: COMMIT
+            b ends
+            b: COMMIT; SELECT n FROM t WHERE id = 7 => 1
+            """;
+
     @Test
     void aMovedRowIsNotMissed() {
-        SimulatedDatabase database =
-                new SimulatedDatabase(
-                        1,
-                        (world, started) -> {
-                            Cluster cluster = new Cluster(world, started);
-                            cluster.startAs(new VersionRange(5, 5));
-                            return cluster;
-                        });
-        try {
+        try (SimulatedDatabase database = atVersion5()) {
             for (String text : List.of(CURSOR, THIRD_RUN)) {
-                Interleaving script = new Interleaving("version 5", SETUP, text.lines().toList());
-                assertThat(script.run(database).lines()).isEqualTo(script.lines());
+                check(text, database);
             }
-        } finally {
-            database.close();
         }
+    }
+
+    @Test
+    void aThirdRunFindsARowThatMovedBeforeTheVersionRose() {
+        try (SimulatedDatabase database = heldAtVersion5()) {
+            check(RISE_DURING_THIRD_RUN, database);
+        }
+    }
+
+    private static void check(String text, SimulatedDatabase database) {
+        Interleaving script = new Interleaving("version 5", SETUP, text.lines().toList());
+        assertThat(script.run(database).lines()).isEqualTo(script.lines());
+    }
+
+    private static SimulatedDatabase atVersion5() {
+        return new SimulatedDatabase(
+                1,
+                (world, started) -> {
+                    Cluster cluster = new Cluster(world, started);
+                    cluster.startAs(new VersionRange(5, 5));
+                    return cluster;
+                });
+    }
+
+    private static SimulatedDatabase heldAtVersion5() {
+        SimulatedDatabase database = atVersion5();
+        for (NodeId node : Cluster.NODES) {
+            Env env = database.cluster.node(node).env();
+            database.world.run(env, () -> HoldFile.write(env.disk(), 5));
+            database.cluster.restartAs(node, new VersionRange(5, 6));
+            database.awaitOpen();
+        }
+        return database;
     }
 }
