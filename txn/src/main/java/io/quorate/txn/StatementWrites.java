@@ -4,7 +4,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Shortcut;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
@@ -75,11 +74,11 @@ final class StatementWrites {
         write(key, null);
     }
 
+    /// Writes the marker at every cluster version, since the version may rise before the commit. To an older node it is an
+    /// ordinary deletion.
     void noteMove(ByteSlice oldKey, ByteSlice newKey) {
-        if (ClusterFeature.ROW_MOVES.isActive(parts.services().env())) {
-            beginWrite();
-            write(MoveMarkers.keyOf(oldKey, newKey), null);
-        }
+        beginWrite();
+        write(MoveMarkers.keyOf(oldKey, newKey), null);
     }
 
     /// From its first write on, a statement reads all writes of its transaction.

@@ -34,7 +34,7 @@ record TransactionParts(
         return options.lockMode() == LockMode.PESSIMISTIC && !options.autocommit();
     }
 
-    /// Null if the transaction began before the cluster version let deletions say where their rows have moved.
+    /// Null if the transaction began while an older node could still move a row without a marker.
     @Nullable MoveMarkers moveMarkers() {
         return hasMoveMarkers
                 ? new MoveMarkers(this::firstWritten, snapshots::unvalidatedReader)

@@ -10,7 +10,7 @@ import io.quorate.tso.internal.HoldFile;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// At cluster version 5, no deletion says whether its row has moved. Statements and cursors still find such a row.
+/// At cluster version 5, a deletion need not say that its row has moved. Statements and cursors still find such a row.
 class MovesBeforeUpgradeTest {
     private static final List<String> SETUP =
             List.of(
@@ -61,6 +61,15 @@ class MovesBeforeUpgradeTest {
             b: COMMIT; SELECT n FROM t WHERE id = 7 => 1
             """;
 
+    private static final String RISE_DURING_MOVE =
+            """
+            a: BEGIN; UPDATE t SET id = 7 WHERE id = 2
+            b: ADMIN UPGRADE CLUSTER
+            b: BEGIN; DECLARE c CURSOR FOR SELECT id FROM t ORDER BY id FOR UPDATE; FETCH 1 FROM c => 1
+            a: COMMIT
+            b: FETCH ALL FROM c => 7, 3
+            """;
+
     @Test
     void aMovedRowIsNotMissed() {
         try (SimulatedDatabase database = atVersion5()) {
@@ -74,6 +83,13 @@ class MovesBeforeUpgradeTest {
     void aThirdRunFindsARowThatMovedBeforeTheVersionRose() {
         try (SimulatedDatabase database = heldAtVersion5()) {
             check(RISE_DURING_THIRD_RUN, database);
+        }
+    }
+
+    @Test
+    void aCursorFollowsAMoveThatCommitsAfterTheVersionRose() {
+        try (SimulatedDatabase database = heldAtVersion5()) {
+            check(RISE_DURING_MOVE, database);
         }
     }
 
