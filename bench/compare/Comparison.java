@@ -111,7 +111,8 @@ final class Comparison {
                     compareAnswers(task);
                 });
         boolean isUsable =
-                !pairs.isEmpty() && new ComparisonReport(pairs, counts, sides).print(deciding, delayMillis);
+                !pairs.isEmpty()
+                        && new ComparisonReport(pairs, counts, sides).print(deciding, delayMillis);
         failures.forEach(failure -> System.out.printf("%n**Error:** %s%n", failure));
         return !failures.isEmpty() ? 1 : isUsable ? 0 : 3;
     }
@@ -235,8 +236,7 @@ final class Comparison {
 
     private boolean needsPairs(Task task) {
         List<Pair> measured = pairs.get(task);
-        return measured.size() < PAIRS_MIN
-                || (isWithin(startNanos, limit) && !isPrecise(measured));
+        return measured.size() < PAIRS_MIN || (isWithin(startNanos, limit) && !isPrecise(measured));
     }
 
     private boolean isPrecise(List<Pair> measured) {
