@@ -245,7 +245,8 @@ public final class Rechecks {
             return null;
         }
         RowPicking picking = new RowPicking(outerTables, concat(builder.repeated, later));
-        return picking.picks(source, new BitSet()) || later.stream().anyMatch(picking::picks)
+        return picking.picks(source, new BitSet())
+                        || later.stream().anyMatch(picking::picksInClause)
                 ? null
                 : builder.finish(traced, true);
     }
@@ -292,7 +293,7 @@ public final class Rechecks {
         List<Expr> where = conflict.where() == null ? List.of() : List.of(conflict.where());
         RowPicking picking = new RowPicking(outerTables, where);
         return !picking.picks(insert.source(), arbiters.get(0, insert.source().types().size()))
-                && where.stream().noneMatch(picking::picks);
+                && where.stream().noneMatch(picking::picksInClause);
     }
 
     /// Places the newest versions after the outdated row. The conditions that cannot fail come first, since they may guard others.

@@ -115,9 +115,28 @@ final class RowPicking {
     boolean picks(Expr condition) {
         return rechecked.contains(condition)
                 ? Exprs.conjuncts(condition).stream()
-                        .filter(Exprs::containsSubquery)
+                        .filter(each ->
+                                Exprs.containsSubquery(each)
+                                        || (Exprs.isVolatile(each) && callsStableRoutine(each)))
                         .anyMatch(this::picksInValue)
                 : picksInValue(condition);
+    }
+
+    /// As [#picks(Expr)], for a condition that the change itself evaluates. Only a recheck calls a STABLE routine at a later
+    /// snapshot, so here such a routine counts.
+    boolean picksInClause(Expr condition) {
+        return picks(condition) || callsStableRoutine(condition);
+    }
+
+    private static boolean callsStableRoutine(Expr condition) {
+        return Exprs.any(
+                condition,
+                each ->
+                        Exprs.callsItself(
+                                each,
+                                callee ->
+                                        callee.runsStatements()
+                                                && callee.volatility() == Volatility.STABLE));
     }
 
     private boolean picksInValue(Expr value) {

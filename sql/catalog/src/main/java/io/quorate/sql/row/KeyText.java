@@ -48,6 +48,28 @@ public final class KeyText {
         return owner == null ? null : owner.table();
     }
 
+    /// Whether a key is that of a row followed by that of another row, which marks a move between them.
+    public boolean isMoveMarker(ByteSlice key) {
+        Owner owner = ownerOf(key);
+        if (owner == null || !owner.index().primary()) {
+            return false;
+        }
+        IndexDescriptor index = owner.index();
+        List<ColumnDescriptor> columns = owner.table().columnsOf(index);
+        ByteReader in = new ByteReader(key);
+        try {
+            in.skip(Buckets.columnsOffset(index));
+            // A hidden row id is a timestamp and a number.
+            in.skip(owner.table().hasHiddenRowId() ? Long.BYTES + Integer.BYTES : 0);
+            for (int i = 0; i < columns.size(); i++) {
+                KeyParts.skip(columns.get(i).type(), index.orders().get(i), key, in);
+            }
+        } catch (CorruptBytes noRowKey) {
+            return false;
+        }
+        return in.getRaw(in.remaining()).startsWith(Keys.ROWS);
+    }
+
     private @Nullable Owner ownerOf(ByteSlice key) {
         return key.length() < Keys.INDEX_PREFIX_BYTES
                 ? null

@@ -51,6 +51,7 @@ import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.LikeClause;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.table.PartitionKeys;
+import io.quorate.sql.ddl.table.RewritingActions;
 import io.quorate.sql.ddl.table.SequenceBuilder;
 import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;
@@ -341,7 +342,8 @@ public final class DdlExecutor {
         if (original instanceof TableDescriptor table
                 && statement.actions().stream().anyMatch(DdlExecutor::needsStrongestLock)) {
             boolean mayReplace =
-                    statement.actions().stream().anyMatch(AlterAction.AlterType.class::isInstance);
+                    statement.actions().stream()
+                            .anyMatch(action -> RewritingActions.mayRewrite(action, table));
             session.changes().lock(mayReplace ? DdlLock.MAY_REPLACE : DdlLock.MAY_ALTER, table);
         }
         AlterPasses passes =

@@ -173,7 +173,7 @@ public final class TableBuilder {
     }
 
     /// Null unless the column is a `serial` of some size.
-    private static @Nullable SqlType serialType(ColumnDefinition definition) {
+    static @Nullable SqlType serialType(ColumnDefinition definition) {
         return definition.type() == null || definition.type().isArray()
                 ? null
                 : SERIALS.get(definition.type().name().last().toLowerCase(Locale.ROOT));

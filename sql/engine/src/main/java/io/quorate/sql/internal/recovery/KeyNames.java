@@ -74,7 +74,9 @@ public final class KeyNames {
         }
         ByteSlice prefix = key.slice(0, Keys.INDEX_PREFIX_BYTES);
         String table = tablesByRows.get(prefix);
-        if (table == null && (tablesByIndex.containsKey(prefix) || receipts.contains(prefix))) {
+        if (table == null
+                ? tablesByIndex.containsKey(prefix) || receipts.contains(prefix)
+                : keys.isMoveMarker(key)) {
             return null;
         }
         return new Row(table == null ? "(no table of the recovered catalog)" : table, keys.of(key));

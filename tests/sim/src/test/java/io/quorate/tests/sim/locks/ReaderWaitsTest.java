@@ -192,6 +192,11 @@ class ReaderWaitsTest {
         for (String change :
                 List.of(
                         "UPDATE t SET n = 1; ALTER TABLE t ALTER n SET NOT NULL",
+                        "ALTER TABLE t ADD token uuid DEFAULT gen_random_uuid()",
+                        "ALTER TABLE t ADD place serial",
+                        "ALTER TABLE t ADD twice int GENERATED ALWAYS AS (id * 2) STORED",
+                        "ALTER TABLE t DROP CONSTRAINT t_pkey",
+                        "ALTER TABLE t ADD PRIMARY KEY (id)",
                         "ALTER TABLE t ALTER n TYPE text",
                         "CREATE OR REPLACE VIEW w AS SELECT id, 0 AS z FROM t",
                         "TRUNCATE t",

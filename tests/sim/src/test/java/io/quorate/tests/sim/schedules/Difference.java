@@ -227,7 +227,7 @@ enum Difference implements Explanation {
     private static final Pattern REPLACES_ROWS =
             Pattern.compile("TRUNCATE|DROP TABLE|RENAME|DETACH| TYPE |VIEW|random");
     private static final Pattern AWAITS_READERS =
-            Pattern.compile("TRUNCATE|DROP TABLE|RENAME TO|DETACH| TYPE |VIEW|PARTITION OF");
+            Pattern.compile("TRUNCATE|DROP TABLE|RENAME TO|DETACH| TYPE |VIEW|PARTITION OF|random");
     private static final Pattern KEEPS_ROWS =
             Pattern.compile(" ADD |DROP (CONSTRAINT|INDEX|TRIGGER)|PARTITION OF|FUNCTION");
     private static final Pattern CALLS_FUNCTION = Pattern.compile("^SELECT \\w+\\(\\d*\\)$");
