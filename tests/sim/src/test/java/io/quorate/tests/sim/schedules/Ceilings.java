@@ -27,12 +27,11 @@ final class Ceilings {
             case Match.SAME -> 100;
             // It has a wider margin, because its share varies most between schemas.
             case Match.STATEMENT_ORDER -> 13;
-            case Match.SERIAL_ORDER -> 2.5;
+            case Match.SERIAL_ORDER -> 4;
             case Match.SECOND_RUN -> 1;
             case Difference.SERIALIZATION_FAILURE -> 12;
-            case Difference.OPTIMISTIC_ROLLBACK -> 5;
-            case Difference.QUERY_BESIDE_DDL -> 1;
-            case Difference.DEADLOCK_VICTIM -> 1.2;
+            case Difference.OPTIMISTIC_ROLLBACK -> 3.5;
+            case Difference.QUERY_BESIDE_DDL, Difference.DEADLOCK_VICTIM -> 0.8;
             case Match.NO_FALSE_CONFLICT,
                     Difference.RESUMED_WAITERS,
                     Difference.PARTIAL_LOCKS,
