@@ -128,12 +128,13 @@ public final class Rechecks {
         return mapLocks(whole, lock -> withRecheck(lock, whole, tables, isPicked, mapping));
     }
 
-    /// Whether a query has locks, at any depth, and picks rows as [RowPicking] describes.
+    /// Whether a query with locks picks rows as [RowPicking] describes.
     public static boolean picksForLocks(Rel query, Map<Integer, Rel> outerTables) {
-        return hasLocks(query) && RowPicking.occursIn(query, outerTables);
+        return RowPicking.occursIn(query, outerTables);
     }
 
-    private static boolean hasLocks(Rel query) {
+    /// Whether a query has locks, at any depth.
+    public static boolean hasLocks(Rel query) {
         return !partsOf(query, Rel.LockRows.class).isEmpty();
     }
 

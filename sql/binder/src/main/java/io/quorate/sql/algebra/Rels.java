@@ -72,7 +72,9 @@ public final class Rels {
         if (expr instanceof Subquery subquery) {
             walk(subquery.query(), visitor);
         }
-        expr.children().forEach(child -> walkQueries(child, visitor));
+        for (Expr child : expr.children()) {
+            walkQueries(child, visitor);
+        }
     }
 
     /// Whether running it twice may give two answers, or does something.

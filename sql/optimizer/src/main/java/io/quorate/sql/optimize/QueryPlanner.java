@@ -234,8 +234,9 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     }
 
     private CostedPlan optimize(Rel bound, boolean firstRowOnly) {
-        Rel rechecked = withRechecks(bound);
-        picksForLocks |= Rechecks.picksForLocks(bound, statementTables);
+        boolean hasLocks = Rechecks.hasLocks(bound);
+        Rel rechecked = hasLocks ? withRechecks(bound) : bound;
+        picksForLocks |= hasLocks && Rechecks.picksForLocks(bound, statementTables);
         Rel query = QueryNormalizer.apply(expansion.apply(rechecked), rules);
         CostedPlan fast =
                 rules.contains(PlannerRule.FAST_PATH) ? FastPath.plan(query, builder) : null;
