@@ -43,6 +43,7 @@ public enum ClusterFeature {
     HISTORY_ERASURE(6, "erasing history"),
     ROW_MOVES(6, "a deletion that says where its row has moved"),
     TIMED_READ_LOCKS(6, "a lock of a reader for which schema changes wait"),
+    LOCK_RELEASES(6, "a report that a transaction has released row locks"),
     ;
 
     private final int since;

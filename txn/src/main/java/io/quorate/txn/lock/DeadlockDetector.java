@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
@@ -31,9 +32,17 @@ import org.jspecify.annotations.Nullable;
 /// An edge can be stale while its waiter still waits: one of several holders has let go, or a session has unlocked.
 /// A cycle with such edges counts only after every member has registered again since its last edge appeared.
 ///
+/// The only holder of a row can also let go and then wait, after a rollback to a savepoint or in a
+/// statement that runs again. It reports that [release][#noteRelease] first. An edge to that
+/// transaction then counts only if its waiter has registered twice since: the first registration
+/// may describe a lock that the waiter met before the release.
+///
 /// Waiters register again several times a second, mostly with the same edges. Only a new edge can close a cycle, so a
 /// registration follows its new edges alone, unless an earlier search has marked the waiter as a possible member of a cycle.
 final class DeadlockDetector {
+    /// How long a release is remembered. Edges that were observed before it have expired by then.
+    private static final long RELEASE_TTL_NANOS = 10_000_000_000L;
+
     /// A waiter without a transaction has done no work, so it counts as younger than any with one. Among such waiters
     /// the one that has waited longest gives up, as in PostgreSQL.
     private static final Comparator<Wait> OLDEST_FIRST =
@@ -51,6 +60,9 @@ final class DeadlockDetector {
     private final Map<Integer, Wait> bySession = new HashMap<>();
     private final Map<Timestamp, Wait> byTransaction = new HashMap<>();
 
+    /// The last release of each transaction, the oldest first.
+    private final SequencedMap<Timestamp, Release> releases = new LinkedHashMap<>();
+
     /// Counts registrations, and so orders them.
     private long sequence;
 
@@ -65,6 +77,10 @@ final class DeadlockDetector {
         Map<Blocker, Long> blockers = Map.of();
 
         long refreshed;
+
+        /// The registration before the last, or 0. The waiter observed its blockers after that one.
+        long observedAfter;
+
         long expiresNanos;
 
         /// True for every member of a cycle.
@@ -82,6 +98,9 @@ final class DeadlockDetector {
                     : waiter.transactions().getFirst();
         }
     }
+
+    /// @param after the last registration that preceded the report of the release
+    private record Release(long after, long expiresNanos) {}
 
     private record Edge(Wait from, Blocker blocker) {
         boolean mayBeStale() {
@@ -124,6 +143,12 @@ final class DeadlockDetector {
         return isConfirmed(throughQueue) ? new Verdict.Overtake() : new Verdict.KeepWaiting();
     }
 
+    /// Notes that a transaction has released row locks, so that edges to it may be stale.
+    void noteRelease(Timestamp transaction, long nowNanos) {
+        expire(nowNanos);
+        releases.putLast(transaction, new Release(sequence, nowNanos + RELEASE_TTL_NANOS));
+    }
+
     void remove(Contender waiter) {
         Wait wait = waits.remove(waiter);
         if (wait != null) {
@@ -147,6 +172,10 @@ final class DeadlockDetector {
             steps++;
             remove(byExpiry.first().contender);
         }
+        while (!releases.isEmpty()
+                && releases.firstEntry().getValue().expiresNanos() - nowNanos <= 0) {
+            releases.pollFirstEntry();
+        }
     }
 
     /// Returns the edges that are new.
@@ -156,6 +185,7 @@ final class DeadlockDetector {
         Map<Blocker, Long> edges = new LinkedHashMap<>();
         blockers.forEach(blocker -> edges.put(blocker, before.getOrDefault(blocker, now)));
         wait.blockers = edges;
+        wait.observedAfter = wait.refreshed;
         wait.refreshed = now;
         steps += blockers.size();
         return blockers.stream().filter(blocker -> !before.containsKey(blocker)).toList();
@@ -241,9 +271,18 @@ final class DeadlockDetector {
         return cycle.stream().mapToLong(Edge::since).max().orElse(0);
     }
 
-    private static boolean isConfirmed(List<Edge> cycle) {
+    private boolean mayPrecedeRelease(Edge edge) {
+        Release release =
+                edge.blocker() instanceof Blocker.RowHolder(Timestamp holder)
+                        ? releases.get(holder)
+                        : null;
+        return release != null && edge.from().observedAfter <= release.after();
+    }
+
+    private boolean isConfirmed(List<Edge> cycle) {
         long closed = closingOf(cycle);
         return !cycle.isEmpty()
+                && cycle.stream().noneMatch(this::mayPrecedeRelease)
                 && cycle.stream()
                         .allMatch(edge -> !edge.mayBeStale() || edge.from().refreshed >= closed);
     }

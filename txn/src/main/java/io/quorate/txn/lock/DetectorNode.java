@@ -3,6 +3,7 @@ package io.quorate.txn.lock;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DetectorHost;
 import io.quorate.txn.api.WaitGraph;
@@ -89,6 +90,14 @@ public final class DetectorNode implements WaitGraph {
         }
     }
 
+    /// Reports that a transaction has released row locks without ending. Call it before the
+    /// transaction waits again, or earlier waits for those locks could close a false cycle.
+    void released(Timestamp transaction) {
+        if (ClusterFeature.LOCK_RELEASES.isActive(env)) {
+            ask(new DetectorRequest.Released(transaction));
+        }
+    }
+
     @Override
     public void identifyWaiters(Function<Timestamp, Waiter> waiterOf) {
         this.waiterOf = waiterOf;
@@ -147,6 +156,10 @@ public final class DetectorNode implements WaitGraph {
                                 waiter, blockers, env.clock().nanos(), ttlMillis * NANOS_PER_MILLI);
                 case DetectorRequest.WaitsNoMore(Contender waiter) -> {
                     detector.remove(waiter);
+                    yield new Verdict.KeepWaiting();
+                }
+                case DetectorRequest.Released(Timestamp transaction) -> {
+                    detector.noteRelease(transaction, env.clock().nanos());
                     yield new Verdict.KeepWaiting();
                 }
             };

@@ -4,6 +4,7 @@ import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Tag;
 import io.quorate.common.env.Network.Service;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.WaitGraph.Blocker;
 import io.quorate.txn.api.WaitGraph.Verdict;
 import java.util.List;
@@ -31,4 +32,8 @@ sealed interface DetectorRequest {
 
     @Tag(2)
     record WaitsNoMore(Contender contender) implements DetectorRequest {}
+
+    /// Reports that a transaction has released or weakened row locks, and goes on.
+    @Tag(3)
+    record Released(Timestamp transaction) implements DetectorRequest {}
 }

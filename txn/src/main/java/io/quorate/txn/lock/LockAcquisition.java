@@ -459,7 +459,8 @@ final class LockAcquisition {
             return;
         }
         table.checkWait();
-        long waitMillis = wait.nextSliceMillis(lock);
+        long waitMillis =
+                table.hasSetAside() ? wait.unreportedSliceMillis(lock) : wait.nextSliceMillis(lock);
         int from = part.keys().indexOf(lock.key());
         int to = from + 1;
         retry(part.of(to, part.keys().size()));

@@ -142,12 +142,18 @@ public final class LockWait implements AutoCloseable {
     /// How many milliseconds to wait for `lock` now. Throws DEADLOCK_DETECTED if this transaction has to
     /// give way, LOCK_NOT_AVAILABLE if its time is up, and QUERY_CANCELED.
     public long nextSliceMillis(LockInfo lock) {
-        return nextSliceMillis(lock.holders());
+        return nextSliceMillis(lock.holders(), true);
+    }
+
+    /// Returns the next slice as [#nextSliceMillis] does, but does not tell the detector. A waiter
+    /// that is about to release locks must not close a cycle through them.
+    long unreportedSliceMillis(LockInfo lock) {
+        return nextSliceMillis(lock.holders(), false);
     }
 
     /// Sleeps before the nodes are asked again for their KEY SHARE locks, which have no queue. Throws as [#nextSliceMillis].
     void pauseFor(ByteSlice key, List<Timestamp> sharers) {
-        long millis = Math.min(nextSliceMillis(sharers), POLL_MILLIS_MAX);
+        long millis = Math.min(nextSliceMillis(sharers, true), POLL_MILLIS_MAX);
         Trace trace = Trace.current();
         long mark = trace.begin(env);
         Cancellation.sleep(env, millis * NANOS_PER_MILLI);
@@ -155,7 +161,7 @@ public final class LockWait implements AutoCloseable {
                 env, mark, Wait.forRow(key, sharers.isEmpty() ? 0 : sharers.getFirst().value(), 0));
     }
 
-    private long nextSliceMillis(List<Timestamp> holders) {
+    private long nextSliceMillis(List<Timestamp> holders, boolean mayReport) {
         if (Cancellation.isWanted()) {
             throw Cancellation.error();
         }
@@ -172,7 +178,7 @@ public final class LockWait implements AutoCloseable {
                     holders.getFirst(), "lock_timeout (" + timeoutMillis + " ms) passed");
         }
         long slackMillis = slackMillis(waitedMillis);
-        if (isEager || !isFirst) {
+        if (mayReport && (isEager || !isFirst)) {
             registered = true;
             List<Timestamp> circle =
                     detector.waits(waiter, yields, holders, EDGE_MILLIS + 2 * slackMillis);

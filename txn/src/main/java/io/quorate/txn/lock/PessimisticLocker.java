@@ -143,6 +143,9 @@ public final class PessimisticLocker {
                             .allMatch(each -> giveBack(each.getValue(), start, each.getKey()))) {
                 table.clearPerhaps();
             }
+            if (!removed.isEmpty() || !weakened.isEmpty()) {
+                detector.released(start);
+            }
         });
         return table.perhaps().isEmpty();
     }

@@ -84,6 +84,18 @@ class DeadlockDetectorTest {
     }
 
     @Test
+    void anEdgeCountsOnlyIfItWasObservedAfterTheHoldersRelease() {
+        waits(transaction(1), row(2));
+        detector.noteRelease(transaction(2).transactions().getFirst(), nowNanos);
+        assertThat(waits(transaction(2), row(1))).as("reported before").isEqualTo(WAIT);
+        waits(transaction(1), row(2));
+        assertThat(waits(transaction(2), row(1))).as("perhaps observed before").isEqualTo(WAIT);
+        waits(transaction(1), row(2));
+        assertThat(waits(transaction(2), row(1)))
+                .isEqualTo(deadlock(transaction(2), transaction(1)));
+    }
+
+    @Test
     void sessionsAndTransactionsFormOneGraph() {
         waits(session(20, 2), row(1));
         waits(session(10, 1), new Blocker.Holder(20));

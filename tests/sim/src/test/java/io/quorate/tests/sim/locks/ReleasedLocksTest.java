@@ -1,0 +1,103 @@
+package io.quorate.tests.sim.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.env.NodeId;
+import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A transaction releases a row and goes on. The deadlock detector still has the wait for that row,
+/// because the waiter's messages are slow.
+final class ReleasedLocksTest {
+    private static final Duration LONG = Duration.ofSeconds(5);
+
+    private final SimulatedDatabase database = new SimulatedDatabase(1);
+    private final NodeId leader = database.host();
+    private final NodeId far = database.others(leader).getFirst();
+    private final Session near = database.connect(leader);
+    private final Session distant = database.connect(far);
+
+    @BeforeEach
+    void createRows() {
+        near.run("CREATE TABLE t (id int PRIMARY KEY, n int DEFAULT 0)");
+        near.run("INSERT INTO t VALUES (5), (7)");
+        distant.run("SET statement_forwarding = off; BEGIN; SELECT txid_current()");
+    }
+
+    @AfterEach
+    void close() {
+        database.close();
+    }
+
+    @Test
+    void aRollbackToASavepointCausesNoDeadlock() {
+        distant.run(lock(5));
+        near.run("BEGIN; SAVEPOINT s; " + lock(7));
+        await(distant, lock(7));
+
+        delayDistantNode();
+        await(near, "ROLLBACK TO s; " + lock(5));
+
+        assertThat(distant.answer()).isEqualTo("7");
+        distant.run("COMMIT");
+        assertThat(near.answer()).isEqualTo("5");
+    }
+
+    /// After a deadlock, a node reports every wait at once.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRunThatReleasesItsLeftoversCausesNoDeadlock(boolean followsDeadlock) {
+        if (followsDeadlock) {
+            aDeadlockAfterAReleaseIsFound();
+            near.run("ROLLBACK");
+            distant.run("ROLLBACK; SET statement_forwarding = off; BEGIN; SELECT txid_current()");
+        }
+        String lockAll = "SELECT count(*) FROM (SELECT FROM t ORDER BY id FOR UPDATE) s";
+        Session first = database.connect(leader);
+        Session last = database.connect(leader);
+        first.run("BEGIN; UPDATE t SET n = 1 WHERE id = 5; INSERT INTO t VALUES (2)");
+        last.run("BEGIN; " + lock(7));
+        await(near, "BEGIN; " + lockAll);
+        first.run("COMMIT");
+        // The near session now has row 5, and has yet to learn of row 2.
+        await(distant, lockAll);
+
+        delayDistantNode();
+        last.run("COMMIT");
+
+        assertThat(distant.answer()).isEqualTo("3");
+        distant.run("COMMIT");
+        assertThat(near.answer()).isEqualTo("3");
+    }
+
+    @Test
+    void aDeadlockAfterAReleaseIsFound() {
+        distant.run(lock(5));
+        near.run("BEGIN; SAVEPOINT s; %s; ROLLBACK TO s; %s".formatted(lock(7), lock(7)));
+        distant.send(lock(7));
+        near.send(lock(5));
+
+        assertThat(near.endsWithin(LONG)).isTrue();
+        assertThat(List.of(near.answer(), distant.answer())).containsExactly("ERROR 40P01", "7");
+    }
+
+    private void delayDistantNode() {
+        database.others(far)
+                .forEach(node -> database.world.network().delay(far, node, Duration.ofMillis(150)));
+    }
+
+    private static void await(Session session, String statements) {
+        session.send(statements);
+        assertThat(session.endsWithin(LONG)).as(statements).isFalse();
+    }
+
+    private static String lock(int id) {
+        return "SELECT id FROM t WHERE id = %d FOR UPDATE".formatted(id);
+    }
+}
