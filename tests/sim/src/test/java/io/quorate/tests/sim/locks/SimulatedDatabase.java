@@ -213,6 +213,11 @@ public final class SimulatedDatabase implements Interleaving.Database, AutoClose
             env.tasks().start("statements", () -> next.complete(execute(sql, statements)));
         }
 
+        /// Whether the last statements have ended. No simulated time passes.
+        boolean hasAnswer() {
+            return answer.isDone();
+        }
+
         @Override
         public boolean isDone() {
             return endsWithin(Duration.ofMillis(40));
