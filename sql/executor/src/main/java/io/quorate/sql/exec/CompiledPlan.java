@@ -111,6 +111,11 @@ public final class CompiledPlan {
         return pointLock;
     }
 
+    /// Whether the statement needs only the lock of one key, in a READ COMMITTED transaction.
+    public boolean locksOneKey() {
+        return forwardability.isSingleRequest() || pointLock != null;
+    }
+
     /// Whether a function that it calls may write.
     public boolean callsVolatileRoutine() {
         return evaluators.callsVolatileRoutine();

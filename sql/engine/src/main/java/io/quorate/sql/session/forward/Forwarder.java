@@ -565,7 +565,7 @@ public final class Forwarder implements TransactionListener {
             return !starter.mayReadNewest();
         }
         boolean takesSpare =
-                (plan.forwardability().isSingleRequest() || plan.pointLock() != null)
+                plan.locksOneKey()
                         && !plan.forwardability().isPlainInsert()
                         && !statement.has(Fact.STANDS_ALONE);
         return !(takesSpare && node.leaves().expectSpareStart());

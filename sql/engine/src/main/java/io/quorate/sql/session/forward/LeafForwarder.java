@@ -98,9 +98,13 @@ final class LeafForwarder {
             statements.getFirst().notePlacement(reply);
             if (!adopt(fork, reply, batch, schema)) {
                 sequences.continueFrom(new SequenceState(Map.of(), 0, reply.allDrawn()), schema);
-                statements
-                        .getFirst()
-                        .noteReturned(reply.results().isEmpty() ? reply.ending() : Ending.UNSUITED);
+                Candidate first = statements.getFirst();
+                // The lock of one key was sent only to save a timestamp. On a hot row it would come
+                // back each time.
+                boolean isUnsuited =
+                        !reply.results().isEmpty()
+                                || (statements.size() == 1 && first.plan().locksOneKey());
+                first.noteReturned(isUnsuited ? Ending.UNSUITED : reply.ending());
                 node.count(0, true);
                 return List.of();
             }

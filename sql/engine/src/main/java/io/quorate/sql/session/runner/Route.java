@@ -103,7 +103,7 @@ public record Route(
     /// Whether the statement reads or locks one key and needs nothing else, which takes less CPU time than forwarding it.
     private static boolean takesOneRequest(CompiledPlan plan, Set<Fact> facts) {
         boolean locksOneKey =
-                (plan.forwardability().isSingleRequest() || plan.pointLock() != null)
+                plan.locksOneKey()
                         && !facts.contains(Fact.STANDS_ALONE)
                         && !facts.contains(Fact.KEEPS_SNAPSHOT)
                         && !facts.contains(Fact.OPTIMISTIC_MODE);

@@ -2,6 +2,7 @@ package io.quorate.tests.sim.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.env.NodeId;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +43,27 @@ final class RowQueueTest {
             }
         }
         assertThat(overtakenAtMicros).isEmpty();
+    }
+
+    @Test
+    void aLockOfAHotRowIsNotForwardedInVainEachTime() {
+        NodeId gateway = database.others(database.host()).getFirst();
+        Session holder = database.connect(database.host());
+        Session waiter = database.connect(gateway);
+        run(holder, "CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t VALUES (1, 0)");
+        String lock = "SELECT v FROM t WHERE id = 1 FOR UPDATE";
+        for (int turn = 0; turn < 10; turn++) {
+            run(holder, "BEGIN; " + lock);
+            run(waiter, "BEGIN");
+            waiter.send(lock);
+            assertThat(waiter.endsWithin(Duration.ofSeconds(1))).isFalse();
+            run(holder, "COMMIT");
+            assertThat(waiter.answer()).isEqualTo("0");
+            run(waiter, "COMMIT");
+            // The gateway's spare timestamps expire.
+            database.world().runFor(Duration.ofMillis(200));
+        }
+        assertThat(database.metric(gateway, "quorate_sql_forward_returned_total")).isOne();
     }
 
     private static String run(Session session, String statements) {
