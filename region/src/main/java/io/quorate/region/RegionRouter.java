@@ -16,7 +16,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Backoff;
 import io.quorate.common.trace.Step;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.admission.WriteAdmission;
 import io.quorate.region.admission.WriteCost;
 import io.quorate.region.api.KeyError;
@@ -177,7 +176,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
 
     @Override
     public boolean sendCommitNotices(Timestamp start, Timestamp commit, List<ByteSlice> keys) {
-        if (!ClusterFeature.COMMIT_NOTICES.isActive(env) || !env.allows(Shortcut.COMMIT_NOTICE)) {
+        if (!env.allows(Shortcut.COMMIT_NOTICE)) {
             return false;
         }
         Map<NodeId, List<CommitNotice.Part>> byLeader = new TreeMap<>();

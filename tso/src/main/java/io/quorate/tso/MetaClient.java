@@ -3,7 +3,6 @@ package io.quorate.tso;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
@@ -19,7 +18,6 @@ import java.util.Map;
 
 /// The cluster's metadata as one node sees it.
 final class MetaClient implements ClusterMeta, ClusterClock {
-    private final Env env;
     private final NodeId node;
     private final NodeDirectory directory;
     private final ClusterNodes membership;
@@ -35,7 +33,6 @@ final class MetaClient implements ClusterMeta, ClusterClock {
             LockAuthority lockAuthority,
             PeerClocks clocks) {
         this.clocks = clocks;
-        this.env = env;
         this.node = env.node();
         this.directory = directory;
         this.membership = membership;
@@ -127,7 +124,6 @@ final class MetaClient implements ClusterMeta, ClusterClock {
 
     @Override
     public void advancePast(Timestamp time) {
-        ClusterFeature.ORACLE_ADVANCE.require(env);
         TsoReply reply = channel.ask(new TsoRequest.AdvancePast(time.millis()));
         if (!(reply instanceof TsoReply.Timestamps)) {
             throw unexpected(reply);

@@ -9,7 +9,6 @@ import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.trace.Step;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.batch.SpareTimestamps;
@@ -106,7 +105,7 @@ final class OracleClient implements TimestampOracle, OracleContact {
 
     @Override
     public @Nullable Timestamp takeSpare() {
-        if (!usesSpares()) {
+        if (channel.isLedHere()) {
             return null;
         }
         spares.discardUpTo(lastSeen());
@@ -124,17 +123,12 @@ final class OracleClient implements TimestampOracle, OracleContact {
 
     @Override
     public boolean expectSpare() {
-        return usesSpares() && spares.expect();
+        return !channel.isLedHere() && spares.expect();
     }
 
     @Override
     public void discardSparesUpTo(Timestamp timestamp) {
         spares.discardUpTo(timestamp);
-    }
-
-    /// A spare must expire within the grace of schema leases, since its transaction hears of no later time.
-    private boolean usesSpares() {
-        return !channel.isLedHere() && ClusterFeature.LONG_LEASE_GRACE.isActive(env);
     }
 
     private Drawn drawWithSpares(int callers) {

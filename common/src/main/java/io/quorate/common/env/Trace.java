@@ -33,7 +33,6 @@ public final class Trace {
     private static final Trace NONE = new Trace(TraceLevel.ROUND_TRIPS);
 
     private final boolean isTimed;
-    private boolean isPropagated = true;
 
     // These two only grow. A fork begins with its parent's values.
     private long roundTrips;
@@ -251,7 +250,6 @@ public final class Trace {
     /// A trace for work that begins now on another thread.
     public Trace fork() {
         Trace fork = new Trace(isTimed ? TraceLevel.BREAKDOWN : TraceLevel.ROUND_TRIPS);
-        fork.isPropagated = isPropagated;
         fork.roundTrips = roundTrips;
         fork.accountedNanos = accountedNanos;
         fork.spans = spans;
@@ -288,14 +286,9 @@ public final class Trace {
 
     // Other nodes.
 
-    /// @param allNodesTrace false while some node can report only round trips
-    public void setPropagated(boolean allNodesTrace) {
-        isPropagated = allNodesTrace;
-    }
-
     /// What the handler of a call is to collect.
     public TraceLevel levelOfCalls() {
-        if (!isTimed || !isPropagated) {
+        if (!isTimed) {
             return TraceLevel.ROUND_TRIPS;
         }
         return spans == null || spans.isFull() ? TraceLevel.BREAKDOWN : TraceLevel.SPANS;

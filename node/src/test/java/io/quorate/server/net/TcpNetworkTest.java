@@ -385,7 +385,7 @@ final class TcpNetworkTest {
     }
 
     @Test
-    void aReplyCarriesItsHandlersTraceOnlyIfAllNodesCanReadThat() throws IOException {
+    void aReplyCarriesAsMuchOfItsHandlersTraceAsTheCallerCollects() throws IOException {
         TcpNetwork called = open(CALLED, CLUSTER, Map.of());
         TcpNetwork caller = open(CALLER, CLUSTER, Map.of(CALLED, at(called)));
         called.serve(
@@ -402,10 +402,12 @@ final class TcpNetworkTest {
         trace.recordInto(new SpanBuffer());
         trace.call(() -> call(caller));
         assertThat(trace.take().keysRead()).isEqualTo(50);
-        trace.setPropagated(false);
-        trace.call(() -> call(caller));
-        assertThat(trace.take().keysRead()).isZero();
-        assertThat(trace.roundTrips()).isEqualTo(3);
+        assertThat(trace.roundTrips()).isEqualTo(2);
+
+        Trace untimed = new Trace(TraceLevel.ROUND_TRIPS);
+        untimed.call(() -> call(caller));
+        assertThat(untimed.keysRead()).isZero();
+        assertThat(untimed.roundTrips()).isEqualTo(1);
     }
 
     /// Sends the hello of another release and a call.

@@ -4,7 +4,6 @@ import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.event.Events;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
@@ -346,8 +345,6 @@ final class ReplicaSurvey {
                 members.stream()
                         .filter(ReplicaSurvey::isAsked)
                         .map(NodeStatus::node)
-                        .filter(node ->
-                                ClusterFeature.EXPECTED_VOTES.isSupportedBy(node.versions()))
                         .map(NodeRecord::id)
                         .filter(id -> !id.equals(env.node()))
                         .toList();

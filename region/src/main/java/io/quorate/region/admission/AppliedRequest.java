@@ -13,6 +13,6 @@ record AppliedRequest(RegionId region, long index) {
                     Codecs.versioned(1, Reply.class));
 
     /// @param index 0 if the store has no data of the region
-    /// @param areCommitsSlow always sent as false; only release 0.4.0 reads it
+    /// @param areCommitsSlow always false and never read; release 0.5.0 expects it in the message
     record Reply(long index, boolean areCommitsSlow) {}
 }

@@ -7,7 +7,7 @@ import io.quorate.region.api.RegionId;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 
-/// Tells a store that an async commit has succeeded. It has no reply, and may be lost. From cluster version 5.
+/// Tells a store that an async commit has succeeded. It has no reply, and may be lost.
 ///
 /// @param parts one for each region that the store is believed to lead
 public record CommitNotice(Timestamp start, Timestamp commit, List<Part> parts) {

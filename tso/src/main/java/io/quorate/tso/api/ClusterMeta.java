@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// CANNOT_CONNECT_NOW when the group has no leader for too long.
 public interface ClusterMeta {
     /// A schema lease that ends by time counts as ended no sooner than this long, in real time, after a later timestamp was handed out.
-    /// So its node may rely on it for a moment after drawing an earlier one. The grace is longer from cluster version 5, so a
+    /// So its node may rely on it for a moment after drawing an earlier one. The actual grace is longer, so a
     /// schema change must wait until [#raiseMinimumSchemaVersion] no longer lists the lease.
     long LEASE_GRACE_NANOS = 60_000_000;
 

@@ -21,7 +21,6 @@ public interface ClusterClock {
     @Nullable ClockHistory history();
 
     /// Makes all later timestamps greater than this one. It cannot be undone, and expires locks and leases as a step of the clocks does.
-    /// Throws 0A000 before cluster version 5.
     void advancePast(Timestamp time);
 
     /// Milliseconds ahead of the cluster's wall time; negative if behind.

@@ -1,8 +1,6 @@
 package io.quorate.tso.oracle;
 
 import io.quorate.common.env.Env;
-import io.quorate.common.version.ClusterFeature;
-import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,14 +10,11 @@ import org.jspecify.annotations.Nullable;
 /// The oracle drops an expired lease only [#NANOS] of real time after it has handed out a timestamp beyond the lease's end. A
 /// timestamp within the lease was requested before that, so the lease is honoured for at least as long after the request.
 public final class LeaseGrace {
-    /// How long this release's oracle keeps an expired lease, at any cluster version.
+    /// How long the oracle keeps an expired lease.
     public static final long NANOS = 1_000_000_000L;
 
     /// Leaves room for clocks that are 10 % off in opposite directions, and outlasts the interval of a lock lease's renewals.
     private static final long TRUSTED_NANOS = NANOS * 3 / 4;
-
-    /// The same while a node may run release 0.4.0, which has a shorter grace.
-    private static final long TRUSTED_IN_UPGRADE_NANOS = ClusterMeta.LEASE_GRACE_NANOS / 2;
 
     /// An answer that extends the trust by less is not recorded, so that busy threads seldom write the shared field.
     private static final long STEP_NANOS = 1_000_000;
@@ -39,11 +34,7 @@ public final class LeaseGrace {
 
     /// Call it before a request to the oracle's leader. The result takes a timestamp that was drawn for that request.
     public Consumer<Timestamp> beginRequest() {
-        long trustedNanos =
-                ClusterFeature.LONG_LEASE_GRACE.isActive(env)
-                        ? TRUSTED_NANOS
-                        : TRUSTED_IN_UPGRADE_NANOS;
-        long untilNanos = env.clock().bootNanos() + trustedNanos;
+        long untilNanos = env.clock().bootNanos() + TRUSTED_NANOS;
         return time -> {
             if (untilNanos - latest.trustedUntilNanos() >= STEP_NANOS) {
                 latest = new Answer(time, untilNanos);

@@ -46,7 +46,7 @@ public sealed interface TsoRequest {
     @Tag(20)
     record ReadClockHistory() implements TsoRequest {}
 
-    /// Moves the oracle's time past that millisecond. Answered by [TsoReply.Timestamps], with a later timestamp. Cluster version 5.
+    /// Moves the oracle's time past that millisecond. Answered by [TsoReply.Timestamps], with a later timestamp.
     @Tag(23)
     record AdvancePast(long millis) implements TsoRequest {}
 

@@ -4,7 +4,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Trace;
 import io.quorate.common.internal.Backoff;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
@@ -277,9 +276,8 @@ final class LockAcquisition {
     }
 
     private SendResult ask(Part part) {
-        boolean hasOptions = ClusterFeature.LOCK_WAIT_OPTIONS.isActive(calls.env());
-        boolean skipsLocked = hasOptions && request.waitPolicy() == WaitPolicy.SKIP_LOCKED;
-        boolean renewsWait = hasOptions && request.inOrder() && wait.mayBeRenewed();
+        boolean skipsLocked = request.waitPolicy() == WaitPolicy.SKIP_LOCKED;
+        boolean renewsWait = request.inOrder() && wait.mayBeRenewed();
         return calls.call(
                 part.keys().getFirst(),
                 RegionCalls.TIMEOUT_NANOS + part.waitMillis() * NANOS_PER_MILLI,

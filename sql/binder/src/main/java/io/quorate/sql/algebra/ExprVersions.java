@@ -1,9 +1,7 @@
 package io.quorate.sql.algebra;
 
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlOperator;
-import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
 
@@ -40,10 +38,6 @@ public final class ExprVersions {
             required.add(BuiltIn.OPERATOR, operator.oid(), operator.symbol());
         }
         required.add(BuiltIn.FUNCTION, callee.oid(), callee.name());
-        required.addIf(
-                UnicodePatterns.isVariant(callee.oid())
-                        && UnicodePatterns.appliesPath(callee.name()),
-                ClusterFeature.JSON_PATH_CLASSES);
         callee.argumentTypes().forEach(required::add);
     }
 }

@@ -1,11 +1,8 @@
 package io.quorate.sql.stored;
 
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.ExprVersions;
-import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Node;
-import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
@@ -17,7 +14,7 @@ import io.quorate.sql.version.RequiredVersion;
 public final class DefinitionVersions {
     private DefinitionVersions() {}
 
-    /// Throws 0A000 if the tree uses syntax, a function, an operator or a type of a later cluster version.
+    /// Throws 0A000 if the tree uses a function, an operator or a type of a later cluster version.
     public static void check(Node tree, Resolution resolution, int clusterVersion) {
         RequiredVersion.check(
                 clusterVersion,
@@ -25,13 +22,6 @@ public final class DefinitionVersions {
     }
 
     private static void add(Node node, Resolution resolution, RequiredVersion required) {
-        required.addIf(
-                resolution.jsonCalls.containsKey(node)
-                        || resolution.rowVersions.containsKey(node)
-                        || node instanceof TableExpression.TableSample
-                        || (node instanceof DataStatement.MergeWhen when
-                                && when.match() == DataStatement.Match.NOT_BY_SOURCE),
-                ClusterFeature.NEWER_QUERY_SYNTAX);
         Expr value = resolution.values.get(node);
         if (value != null) {
             ExprVersions.addNode(value, required);

@@ -87,6 +87,9 @@ public record TableDescriptor(
     /// A table's row type has the table's oid, and arrays of it that oid plus this.
     public static final long ARRAY_OID_OFFSET = 1L << 29;
 
+    /// The first cluster version that set [#modifiersChecked] in new tables.
+    private static final int MODIFIERS_CHECKED_SINCE = 5;
+
     public TableDescriptor {
         columns = List.copyOf(columns);
         secondary = List.copyOf(secondary);
@@ -175,7 +178,7 @@ public record TableDescriptor(
         }
         // The upgrade never marks a table with an original key, so its creation did.
         return modifiersChecked && hasOriginalKey()
-                ? Math.max(known, ClusterFeature.CHECKED_MODIFIERS.since())
+                ? Math.max(known, MODIFIERS_CHECKED_SINCE)
                 : known;
     }
 

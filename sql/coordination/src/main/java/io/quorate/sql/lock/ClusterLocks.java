@@ -6,7 +6,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.host.LockHost;
 import io.quorate.sql.lock.host.SingleNodeAuthority;
 import io.quorate.sql.lock.model.LockListing;
@@ -297,10 +296,7 @@ public final class ClusterLocks {
                         transactions.add(new LockListing.Running(processId, shown, awaited));
                     }
                 });
-        return new LockListing(
-                List.copyOf(locks),
-                List.copyOf(transactions),
-                ClusterFeature.WRITER_IDS.isActive(env) ? assigned : null);
+        return new LockListing(List.copyOf(locks), List.copyOf(transactions), assigned);
     }
 
     /// A transaction that a session runs beside its own, as schema changes do, is recognized by the thread.

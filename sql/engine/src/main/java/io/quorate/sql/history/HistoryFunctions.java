@@ -56,7 +56,6 @@ public record HistoryFunctions(
 
     /// @param arguments the start and the end of the period, and optionally the length of a step
     public Iterator<List<TypedDatum>> call(String function, @Nullable Object[] arguments) {
-        ClusterFeature.HISTORY.require(env);
         HistoryQuery query =
                 queryOf(Check.present(SERIES.get(function), "it is a history function"), arguments);
         List<Step> steps = query.sinceMillis() < query.untilMillis() ? gather(query) : List.of();

@@ -5,7 +5,6 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.internal.Deadline;
 import io.quorate.common.internal.Periodic;
 import io.quorate.common.trace.Wait;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.statistics.UsageTally.Count;
 import io.quorate.sql.ddl.statistics.ClusterUsage;
@@ -80,10 +79,7 @@ public final class HistoryRecorder implements NodeHistory {
         lockWaitMicros = env.metrics().counter(MetricSeries.LOCK_WAIT_MICROS);
         keys = new KeySeries(catalogs);
         metrics = new MetricSeries(env);
-        store =
-                new HistoryStore(
-                        env,
-                        () -> ClusterFeature.HISTORY.isActive(env) && !isDiskLow.getAsBoolean());
+        store = new HistoryStore(env, () -> !isDiskLow.getAsBoolean());
         // Readings fall on whole seconds, when the node wakes for its other loops.
         long wallMillis = env.clock().wallMillis();
         startNanos = env.clock().nanos() - wallMillis % 1000 * 1_000_000;

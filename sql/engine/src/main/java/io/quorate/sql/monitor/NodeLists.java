@@ -6,14 +6,12 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.version.ClusterFeature;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// A list that each node computes, gathered from those that answer. Before cluster version 5 only this node is asked.
+/// A list that each node computes, gathered from those that answer.
 final class NodeLists<Q, T> {
     private final Env env;
     private final Supplier<List<NodeId>> nodes;
@@ -45,10 +43,6 @@ final class NodeLists<Q, T> {
     }
 
     Stream<T> ask(Q question) {
-        Map<NodeId, List<T>> lists =
-                broadcast.ask(
-                        ClusterFeature.TRACES.isActive(env) ? nodes.get() : List.of(env.node()),
-                        question);
-        return lists.values().stream().flatMap(List::stream);
+        return broadcast.ask(nodes.get(), question).values().stream().flatMap(List::stream);
     }
 }

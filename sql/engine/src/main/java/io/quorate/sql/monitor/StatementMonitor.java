@@ -8,7 +8,6 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.metrics.Latency;
 import io.quorate.common.trace.Span;
 import io.quorate.common.trace.Wait;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.internal.trace.LockWait;
 import io.quorate.sql.internal.trace.Origin;
@@ -81,8 +80,7 @@ public final class StatementMonitor {
                                 table.reset(reset);
                             }
                             return StatementWire.Reply.of(
-                                    reset == null ? table.totals() : List.of(),
-                                    ClusterFeature.TRACES.isActive(env));
+                                    reset == null ? table.totals() : List.of());
                         });
     }
 

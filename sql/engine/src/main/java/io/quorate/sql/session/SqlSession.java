@@ -3,12 +3,10 @@ package io.quorate.sql.session;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Clock;
-import io.quorate.common.env.Env;
 import io.quorate.common.env.Trace;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.trace.TraceLevel;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
@@ -73,7 +71,6 @@ public final class SqlSession
                 LockingSession,
                 NoticeSender,
                 FunctionCallSession {
-    private final Env env;
     private final Clock clock;
     private final Functions builtIns;
     private final Trace trace;
@@ -125,8 +122,7 @@ public final class SqlSession
             Map<String, String> startSettings,
             Runnable onClose) {
         this.onClose = onClose;
-        env = services.env();
-        clock = env.clock();
+        clock = services.env().clock();
         monitor = services.monitor();
         builtIns = services.binder().functions();
         Map<String, String> settings = new LinkedHashMap<>(startSettings);
@@ -472,7 +468,6 @@ public final class SqlSession
 
     @Override
     public <T> T attend(Supplier<T> request) {
-        trace.setPropagated(ClusterFeature.TRACES.isActive(env));
         try {
             return parts.attend(() -> trace.call(request));
         } finally {

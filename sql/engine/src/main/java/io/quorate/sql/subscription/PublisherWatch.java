@@ -3,7 +3,6 @@ package io.quorate.sql.subscription;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.subscription.PublisherCommands;
@@ -59,8 +58,7 @@ final class PublisherWatch {
                 return;
             }
             String outline = recordedOutline();
-            if (ClusterFeature.UNFOLLOWED_CHANGES.isActive(attempt.env())
-                    && (tick % TICKS_PER_CHECK == 0 || !Objects.equals(outline, checkedAgainst))) {
+            if (tick % TICKS_PER_CHECK == 0 || !Objects.equals(outline, checkedAgainst)) {
                 check(outline);
                 checkedAgainst = outline;
             }

@@ -39,7 +39,7 @@ class StatementTableTest {
             (i < 3 ? table : other).add(run(1, millis[i]));
         }
         ByteWriter wire = new ByteWriter();
-        StatementWire.SERVICE.replies().write(StatementWire.Reply.of(other.totals(), true), wire);
+        StatementWire.SERVICE.replies().write(StatementWire.Reply.of(other.totals()), wire);
         var received = StatementWire.SERVICE.replies().read(new ByteReader(wire.toSlice()));
         assertThat(received.withWork()).isEqualTo(other.totals());
         assertThat(table.totals().getFirst().plus(received.totals().getFirst()).roundTrips())

@@ -1,6 +1,5 @@
 package io.quorate.sql.plan;
 
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.ExprVersions;
 import io.quorate.sql.algebra.SortKey;
@@ -91,7 +90,6 @@ public record Fragment(
         columns.forEach(column -> required.add(column.type()));
         filter.forEach(each -> ExprVersions.addTree(each, required));
         if (output instanceof Output.Rows rows) {
-            required.addIf(!rows.computed().isEmpty(), ClusterFeature.COMPUTED_ORDER);
             rows.computed().forEach(each -> ExprVersions.addTree(each, required));
         }
         if (output instanceof Output.Groups groups) {

@@ -25,7 +25,7 @@ public record ConnectionString(Map<String, String> options) {
     private static final String ANY = "(?s).*";
     private static final String NUMBER = "\\d{1,5}";
 
-    /// The supported options, with the pattern of their values.
+    /// The supported options, with the pattern of their values. Some take only the values that describe what the driver does anyway.
     private static final Map<String, String> KNOWN =
             Map.ofEntries(
                     Map.entry("host", "[\\w.:,-]+"),
@@ -44,11 +44,7 @@ public record ConnectionString(Map<String, String> options) {
                     Map.entry("sslrootcert", ANY),
                     Map.entry("sslcert", ANY),
                     Map.entry("sslkey", ANY),
-                    Map.entry("sslpassword", ANY));
-
-    /// Likewise, those that need cluster version 5. Some take only the values that describe what the driver does anyway.
-    private static final Map<String, String> NEWER =
-            Map.ofEntries(
+                    Map.entry("sslpassword", ANY),
                     Map.entry("hostaddr", "[\\p{XDigit}.:,]+"),
                     Map.entry("keepalives", NUMBER),
                     Map.entry("keepalives_idle", NUMBER),
@@ -120,11 +116,6 @@ public record ConnectionString(Map<String, String> options) {
     /// Checks the options as [#parse] does.
     public static ConnectionString of(Map<String, String> options) {
         return parse(new ConnectionString(options).withPasswords());
-    }
-
-    /// Whether release 0.4.0 would refuse it.
-    public static boolean hasNewerOptions(String text) {
-        return optionsIn(text).keySet().stream().anyMatch(NEWER::containsKey);
     }
 
     private static Map<String, String> optionsIn(String text) {
@@ -251,10 +242,9 @@ public record ConnectionString(Map<String, String> options) {
     }
 
     private static void check(String name, String value) {
-        String pattern = KNOWN.getOrDefault(name, NEWER.get(name));
+        String pattern = KNOWN.get(name);
         if (pattern == null) {
             Set<String> supported = new TreeSet<>(KNOWN.keySet());
-            supported.addAll(NEWER.keySet());
             throw invalid(
                             (UNSUPPORTED.contains(name) ? "\"" + name + "\"" : "an option")
                                     + " is not supported")

@@ -30,8 +30,6 @@ class ConnectionStringTest {
         ConnectionString parsed = ConnectionString.parse(text);
         assertThat(parsed.addresses()).containsExactly("127.0.0.1:5432");
         assertThat(DriverOptions.properties(parsed)).containsEntry("tcpKeepAlive", "false");
-        assertThat(ConnectionString.hasNewerOptions(text)).isTrue();
-        assertThat(ConnectionString.hasNewerOptions("host=db sslmode=require")).isFalse();
         assertThatThrownBy(() -> ConnectionString.parse(text + " sslkeylogfile=f"))
                 .hasMessageContaining("\"sslkeylogfile\"");
         assertThatThrownBy(() -> ConnectionString.parse(text + " gssencmode=require"))

@@ -4,17 +4,13 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogObject;
-import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.builtin.BuiltInTrigger;
-import io.quorate.sql.catalog.dialect.PostgresVersion;
-import io.quorate.sql.catalog.part.AccessMethod;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -22,8 +18,6 @@ import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
-import io.quorate.sql.type.collation.Collation;
-import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
 import java.util.List;
@@ -59,9 +53,6 @@ public final class CatalogVersions {
 
     private void add(Catalog catalog) {
         for (DatabaseDescriptor database : catalog.databases()) {
-            addLocale(database.locale().locale());
-            required.addIf(database.locale().appliesToPaths(), ClusterFeature.JSON_PATH_CLASSES);
-            addObject(database);
             database.embedded().forEach(this::addObject);
         }
         for (SchemaObjects objects : catalog.scopes().values()) {
@@ -71,39 +62,18 @@ public final class CatalogVersions {
 
     private void addObject(CatalogObject object) {
         switch (object) {
-            case DatabaseDescriptor database ->
-                    required.addIf(
-                            database.postgresVersion() != PostgresVersion.DEFAULT,
-                            ClusterFeature.POSTGRES_VERSIONS);
             case TableDescriptor table -> add(table);
             case ViewDescriptor view -> add(view);
-            case CollationDescriptor collation -> add(collation.collation());
             case TypeDescriptor type -> add(type);
             case RoutineDescriptor routine -> add(routine);
             case DatabaseDescriptor.Extension extension -> add(AvailableExtension.of(extension));
-            case Publication publication ->
-                    required.addIf(
-                            !publication.convertedRoots().isEmpty(),
-                            ClusterFeature.CONVERTED_ROOTS);
             default -> {}
         }
     }
 
-    private void add(@Nullable Collation collation) {
-        addLocale(Collation.localeOf(collation));
-    }
-
-    private void addLocale(@Nullable IcuLocale locale) {
-        required.addIf(locale != null && locale.followsGlibc(), ClusterFeature.GLIBC_LOCALES);
-    }
-
     private void add(TableDescriptor table) {
-        table.collations().forEach(this::add);
-        required.addIf(table.rowsChangedIn() != 0, ClusterFeature.ROWS_CHANGED_WITH_SCHEMA);
-        required.addIf(table.modifiersChecked(), ClusterFeature.CHECKED_MODIFIERS);
         required.addIf(
                 !table.computed().equals(ComputedData.UNKNOWN), ClusterFeature.COMPUTED_DATA);
-        required.addIf(!table.notNulls().isEmpty(), ClusterFeature.POSTGRES_VERSIONS);
         required.addIf(
                 table.secondary().stream().anyMatch(IndexDescriptor::isPrimaryKey),
                 ClusterFeature.DEFERRED_PRIMARY_KEYS);
@@ -113,18 +83,10 @@ public final class CatalogVersions {
                         || table.notNulls().stream()
                                 .anyMatch(each -> !each.validated() || each.noInherit()),
                 ClusterFeature.CONSTRAINT_STATES);
-        required.addIf(table.isReference(), ClusterFeature.REFERENCE_TABLES);
-        required.addIf(
-                table.secondary().stream()
-                        .anyMatch(index -> index.attribute(IndexAttribute.LongTerms.class) != null),
-                ClusterFeature.LONG_TERMS);
         required.addIf(
                 table.secondary().stream()
                         .anyMatch(index -> index.attribute(IndexAttribute.Recorded.class) != null),
                 ClusterFeature.INDEX_RECORDS);
-        required.addIf(
-                table.secondary().stream().anyMatch(index -> index.method() == AccessMethod.VECTOR),
-                ClusterFeature.VECTOR_INDEXES);
         for (ColumnDescriptor column : table.columns()) {
             required.add(column.type());
             addConstants(column.defaultSql());
@@ -152,7 +114,6 @@ public final class CatalogVersions {
     private void add(TypeDescriptor type) {
         required.add(type.type());
         if (type instanceof TypeDescriptor.DomainType domain) {
-            add(domain.collation());
             addConstants(domain.defaultSql());
             domain.checks().forEach(check -> addConstants(check.expressionSql()));
         }

@@ -57,7 +57,7 @@ public sealed interface LockTag {
         }
     }
 
-    /// The nodes' copies of a reference table, from cluster version 5 on.
+    /// The nodes' copies of a reference table.
     @Tag(4)
     record Copies(long table) implements LockTag {}
 }

@@ -11,7 +11,6 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.backfill.BuildPlan;
 import io.quorate.sql.exec.backfill.RowMapping;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.row.RowVersions;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,14 +37,10 @@ public final class TableRewrites {
 
     /// As [#rewrite], for a change of the primary index alone. The rows keep their values and their `xmin`.
     public static void rekey(TableDescriptor before, TableDescriptor after, DdlSession session) {
-        // This also makes the xmin of the transaction's own rows final, before they are copied.
-        long own = session.writerId();
-        rewrite(
-                before,
-                after,
-                Map.of(),
-                own == RowVersions.NO_WRITER ? own : RowMapping.SAME_WRITER,
-                session);
+        // Asking for the id makes the xmin of the transaction's own rows final, before they are
+        // copied.
+        var _ = session.writerId();
+        rewrite(before, after, Map.of(), RowMapping.SAME_WRITER, session);
     }
 
     private static void rewrite(

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.collation;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -87,11 +86,8 @@ public record CollationChanges(DdlSession session) {
         if (options.containsKey("version")) {
             session.notice("01000", "VERSION has no effect: each index records its own");
         }
-        CollationDescriptor defined =
-                new CollationDescriptor(0, "", "", isIcu, locale, isNondeterministic, false);
-        return session.changes().allows(ClusterFeature.GLIBC_LOCALES)
-                ? defined.followingGlibc()
-                : defined;
+        return new CollationDescriptor(0, "", "", isIcu, locale, isNondeterministic, false)
+                .followingGlibc();
     }
 
     private CollationDescriptor copied(QualifiedName name) {

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.collation;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -57,8 +56,7 @@ public record LocaleOptions(DdlSession session) {
                 // The template's keys and bounds are copied, so their order stays.
                 return derived(template, collate, ctype, template.locale());
             }
-            IcuLocale locale =
-                    LibcLocales.of(collate, session.changes().allows(ClusterFeature.GLIBC_LOCALES));
+            IcuLocale locale = LibcLocales.of(collate, true);
             ColumnCollations.announce(locale, session);
             return derived(template, collate, ctype, locale);
         }
@@ -74,13 +72,12 @@ public record LocaleOptions(DdlSession session) {
     }
 
     /// With the locale of its template, a database also has the template's classes in JSON paths.
-    private DatabaseLocale derived(
+    private static DatabaseLocale derived(
             DatabaseLocale template, String collate, String ctype, @Nullable IcuLocale locale) {
         boolean appliesToPaths =
                 Objects.equals(locale, template.locale())
                         ? template.appliesToPaths()
-                        : locale != null
-                                && session.changes().allows(ClusterFeature.JSON_PATH_CLASSES);
+                        : locale != null;
         return new DatabaseLocale(collate, ctype, locale, appliesToPaths);
     }
 

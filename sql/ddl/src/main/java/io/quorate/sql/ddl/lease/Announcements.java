@@ -6,7 +6,6 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.store.CatalogEdits;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,11 +33,6 @@ public final class Announcements {
                     Codecs.versioned(1, Codecs.of(Announcement.class)),
                     Codecs.of(Boolean.class));
 
-    /// The same below cluster version 5.
-    private static final Service<Long, Boolean> VERSION_ONLY =
-            new Service<>(
-                    "schema-changed-delegating", Codecs.of(Long.class), Codecs.of(Boolean.class));
-
     private final Env env;
     private final SchemaLeases leases;
 
@@ -58,10 +52,8 @@ public final class Announcements {
     ///
     /// @param install installs the version or a later one; false if it could not
     public void serve(Predicate<Announcement> install) {
-        Predicate<Announcement> answer = install.and(each -> giveUpBelow(each.version()));
-        env.network().serve(SERVICE, (_, announcement) -> answer.test(announcement));
         env.network()
-                .serve(VERSION_ONLY, (_, version) -> answer.test(new Announcement(version, null)));
+                .serve(SERVICE, (_, each) -> install.test(each) && giveUpBelow(each.version()));
     }
 
     /// Announces a version that this node has installed. Transfers its own leases, and those of the nodes that answer in time.
@@ -93,11 +85,7 @@ public final class Announcements {
 
     /// @param answer whether the node leaves the transfer of its leases to this one; completed already if it is too late
     private void tell(NodeId node, Announcement announcement, Promise<Boolean> answer) {
-        CallResult<Boolean> result =
-                ClusterFeature.ANNOUNCED_ROWS.isActive(env)
-                        ? env.network().call(node, SERVICE, announcement, CALL_NANOS)
-                        : env.network()
-                                .call(node, VERSION_ONLY, announcement.version(), CALL_NANOS);
+        CallResult<Boolean> result = env.network().call(node, SERVICE, announcement, CALL_NANOS);
         boolean isLeftHere =
                 result instanceof CallResult.Answered<Boolean>(Boolean hasGivenUp) && hasGivenUp;
         answer.complete(isLeftHere);

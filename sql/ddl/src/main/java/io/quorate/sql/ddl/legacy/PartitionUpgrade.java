@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.legacy;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Publication;
@@ -62,20 +61,10 @@ public final class PartitionUpgrade {
                 .toList();
     }
 
-    /// Upgrades the table that holds the rows of a relation, if it needs that, on behalf of another statement. Throws 0A000 if
-    /// a slot would then stream its rows under the names of its partitions, as it can before cluster version 5.
+    /// Upgrades the table that holds the rows of a relation, if it needs that, on behalf of another statement.
     public static void run(@Nullable Relation relation, DdlSession session) {
         Relation stored = relation instanceof TablePart part ? part.table() : relation;
-        if (stored instanceof TableDescriptor table && table.partitioning() != null) {
-            Schema schema = session.changes().known();
-            if (!session.changes().allows(ClusterFeature.CONVERTED_ROOTS)
-                    && schema.replication().isCapturing()
-                    && schema.replication().routesOf(table, schema).stream()
-                            .anyMatch(route -> !route.publication().isViaRoot())) {
-                throw ClusterFeature.refusal(
-                        "converting the partitions of published table \"" + table.name() + "\"",
-                        ClusterFeature.CONVERTED_ROOTS.since());
-            }
+        if (stored instanceof TableDescriptor table) {
             runOnCommand(table, session);
         }
     }
@@ -195,15 +184,8 @@ public final class PartitionUpgrade {
         Hierarchy.tree(root, changes.known()).stream()
                 .skip(1)
                 .forEach(partition -> ConvertedRoots.inheritIdentity(partition, changes));
-        if (changes.allows(ClusterFeature.CONVERTED_ROOTS)) {
-            routes.forEach(
-                    route -> changes.put(route.publication().withConvertedRoot(root.oid(), true)));
-        } else {
-            session.warn(
-                    "01000",
-                    "table \"%s\" is published, and its subscribers may lack its partitions"
-                            .formatted(root.name()));
-        }
+        routes.forEach(
+                route -> changes.put(route.publication().withConvertedRoot(root.oid(), true)));
     }
 
     /// Rows that begin with the oid of their partition, in its order.

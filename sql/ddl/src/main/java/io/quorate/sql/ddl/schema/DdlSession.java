@@ -114,7 +114,7 @@ public interface DdlSession {
     /// throws what it is refused with.
     SqlType typeOfIndexed(Expression expression, boolean isPredicate, TableDescriptor table);
 
-    /// The transaction's `xid` for the rows of a rewrite; [io.quorate.sql.row.RowVersions#NO_WRITER] before cluster version 5.
+    /// The transaction's `xid` for the rows of a rewrite.
     long writerId();
 
     /// Runs work with another role's privileges.

@@ -1,7 +1,6 @@
 package io.quorate.sql.ddl.schema;
 
 import io.quorate.common.memory.MemoryAccount.Reservation;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.schema.CatalogOverlay.NewVersion;
 import io.quorate.txn.internal.InternalTransaction;
@@ -73,9 +72,7 @@ public final class SchemaCommit {
                 pin.requireReadsValidIn(overlay.base());
                 pin.written().keySet().forEach(storageChanges::noteWritten);
             }
-            if (changes.allows(ClusterFeature.ROWS_CHANGED_WITH_SCHEMA)) {
-                storageChanges.markChangedRows(overlay, publisher.locks());
-            }
+            storageChanges.markChangedRows(overlay, publisher.locks());
             publisher.awaitEveryoneAt(overlay.base().version());
             storageChanges.beforeCommit(overlay.base(), overlay.working(), transaction, reader);
             ReferenceCatalog.declareChanges(overlay.base(), overlay.working(), transaction);

@@ -299,8 +299,7 @@ public final class SchemaTransaction {
 
     /// Marks a new table as one in which upgrades have nothing to check.
     public TableDescriptor markedAsNew(TableDescriptor table) {
-        TableDescriptor marked =
-                allows(ClusterFeature.CHECKED_MODIFIERS) ? table.withModifiersChecked() : table;
+        TableDescriptor marked = table.withModifiersChecked();
         return allows(ClusterFeature.COMPUTED_DATA)
                 ? marked.withComputed(ComputedData.at(manager.env().clusterVersion()))
                 : marked;

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.subscription;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -106,7 +105,6 @@ public record SubscriptionChanges(
     private Subscription requireRoom(Subscription created) {
         SchemaTransaction changes = session.changes();
         refuseTaken(created.name(), changes.known());
-        requireReadableEverywhere(created);
         if (changes.catalog().scopes().values().stream()
                         .mapToInt(each -> Subscription.allIn(each).size())
                         .sum()
@@ -116,14 +114,6 @@ public record SubscriptionChanges(
                     "a cluster has at most " + SUBSCRIPTIONS_MAX + " subscriptions");
         }
         return created;
-    }
-
-    private void requireReadableEverywhere(Subscription subscription) {
-        ClusterFeature feature = ClusterFeature.CONNECTION_OPTIONS;
-        if (ConnectionString.hasNewerOptions(subscription.connection())
-                && !session.changes().allows(feature)) {
-            throw ClusterFeature.refusal(feature.description(), feature.since());
-        }
     }
 
     private Subscription store(
@@ -141,7 +131,6 @@ public record SubscriptionChanges(
 
     private Subscription alter(OnSubscription statement, SubscriptionOptions options) {
         Subscription changed = options.applyTo(current(statement.name().text()));
-        requireReadableEverywhere(changed);
         SubscriptionRows rows = rowsOf(changed, session);
         SubscriptionProgress progress = rows.progress().orElse(null);
         if (progress == null) {

@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.bind.resolve.OutputNames;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -143,10 +142,9 @@ public final class IndexChanges {
             index = index.with(VectorIndexes.define(statement, indexed.getFirst().type(), session));
         } else if (InvertedIndexes.isAskedFor(statement)) {
             HashSharding.refuse(statement.storage(), "an inverted index");
-            index = index.with(InvertedIndexes.define(statement, indexed, session));
-            if (session.changes().allows(ClusterFeature.LONG_TERMS)) {
-                index = index.with(new IndexAttribute.LongTerms());
-            }
+            index =
+                    index.with(InvertedIndexes.define(statement, indexed, session))
+                            .with(new IndexAttribute.LongTerms());
         } else {
             index = index.withHashBuckets(HashSharding.bucketsIn(statement.storage()));
             indexed.forEach(TableBuilder::requireIndexable);

@@ -4,7 +4,6 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.algebra.Exprs;
@@ -54,7 +53,6 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.plan.ConversionPlan;
 import io.quorate.sql.plan.PlanNode;
-import io.quorate.sql.row.RowVersions;
 import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.prepared.StatementPlanner;
@@ -370,9 +368,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public long writerId() {
-        return ClusterFeature.WRITER_IDS.isActive(services.env())
-                ? Types.xid(transactions.writerId().get(changes().transaction()).value())
-                : RowVersions.NO_WRITER;
+        return Types.xid(transactions.writerId().get(changes().transaction()).value());
     }
 
     @Override

@@ -97,7 +97,6 @@ SELECT (SELECT string_agg(n, '' ORDER BY n) FROM unnest('{z,ä,B,a}'::text[]) n)
                         "CREATE COLLATION own (provider = libc, locale = 'en_US.utf8')",
                         "CREATE TABLE t (a text COLLATE pg_catalog.\"en_US\")",
                         "CREATE VIEW v AS SELECT 'a' < 'B' COLLATE \"en_US.utf8\"");
-        node.setClusterVersion(4);
         statements.forEach(each ->
                 assertThat(answer(each))
                         .containsOnlyOnce("NOTICE 00000: using ICU locale \"en-US\"")

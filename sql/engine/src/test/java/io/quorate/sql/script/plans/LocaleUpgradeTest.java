@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.sql.script.OldData;
 import io.quorate.sql.script.Statements;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Databases and collations keep the order and the character classes with which they were created.
 final class LocaleUpgradeTest {
@@ -18,14 +19,15 @@ final class LocaleUpgradeTest {
             "SELECT 'a c' > 'ab' COLLATE %1$s, '$' COLLATE %1$s ~ '[[:punct:]]'";
 
     private final LoneNode node = new LoneNode();
-    private final QuorateSql engine = node.engine();
+    private final QuorateSql engine;
+
+    LocaleUpgradeTest() {
+        OldData.load("old-locales", node.store(), node);
+        engine = node.engine();
+    }
 
     @Test
     void onlyNewDatabasesAndCollationsFollowTheCLibrary() {
-        node.setClusterVersion(4);
-        run("quorate", "CREATE DATABASE older LOCALE 'en_US.UTF-8'");
-        run("quorate", "CREATE COLLATION older (locale = 'en_US.UTF-8')");
-        node.setClusterVersion(5);
         run("quorate", "CREATE DATABASE newer LOCALE 'en_US.UTF-8'");
         run("quorate", "CREATE COLLATION newer (locale = 'en_US.UTF-8')");
         Map.of("older", "\nf|f", "newer", "\nt|t")
@@ -55,13 +57,11 @@ final class LocaleUpgradeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"LOCALE 'en_US.UTF-8'", "LOCALE_PROVIDER icu ICU_LOCALE 'en'"})
-    void anOlderDatabaseKeepsItsClassesOfJsonPaths(String locale) {
+    @CsvSource({"older, LOCALE 'en_US.UTF-8'", "older_icu, LOCALE_PROVIDER icu ICU_LOCALE 'en'"})
+    void anOlderDatabaseKeepsItsClassesOfJsonPaths(String older, String locale) {
         String isWord = "j @@ '$ like_regex \"^\\\\w\"'";
-        node.setClusterVersion(4);
-        run("quorate", "CREATE DATABASE older " + locale);
         run(
-                "older",
+                older,
                 """
                 CREATE TABLE t (j jsonb CHECK (NOT %1$s), word bool GENERATED ALWAYS AS (%1$s) STORED) PARTITION BY LIST ((%1$s));
                 CREATE TABLE others PARTITION OF t FOR VALUES IN (false);
@@ -69,9 +69,8 @@ final class LocaleUpgradeTest {
                 INSERT INTO t VALUES ('"é"')
                 """
                         .formatted(isWord));
-        node.setClusterVersion(5);
-        run("quorate", "CREATE DATABASE copied TEMPLATE older");
-        for (String each : List.of("older", "copied")) {
+        run("quorate", "CREATE DATABASE copied TEMPLATE " + older);
+        for (String each : List.of(older, "copied")) {
             run(each, "INSERT INTO t VALUES ('\"ä\"'); ADMIN CHECK TABLE t");
             assertThat(run(each, "SELECT count(*) FROM t WHERE NOT word AND NOT " + isWord))
                     .endsWith("\n2");

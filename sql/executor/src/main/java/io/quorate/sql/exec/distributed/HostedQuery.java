@@ -9,7 +9,6 @@ import io.quorate.common.error.InternalErrors;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.trace.TraceLevel;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.exec.spill.ShuffleOutput;
 import io.quorate.sql.internal.job.TaskGroup;
 import java.util.Map;
@@ -104,7 +103,6 @@ final class HostedQuery {
         try (MemoryAccount account = new MemoryAccount(around.memory().heap().clients())) {
             StageTask work = new StageTask(around, request.assignment());
             Trace trace = new Trace(TraceLevel.BREAKDOWN);
-            trace.setPropagated(ClusterFeature.TRACES.isActive(around.env()));
             StageTask.Result result =
                     trace.call(() -> new StatementMemory(account).call(work::run));
             unreportedKeys.addAndGet(trace.keysRead());

@@ -250,7 +250,7 @@ public final class CapturedChanges {
                     database,
                     new Head(
                             open.start(),
-                            id != null && log.storesIds() ? id : open.start(),
+                            id != null ? id : open.start(),
                             changes,
                             chunks,
                             tail.toSlice()),

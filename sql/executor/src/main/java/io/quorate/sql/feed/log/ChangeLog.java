@@ -6,7 +6,6 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.VersionPage;
@@ -99,10 +98,6 @@ public final class ChangeLog {
             }
             throw error;
         }
-    }
-
-    boolean storesIds() {
-        return ClusterFeature.WRITER_IDS.isActive(env);
     }
 
     InternalTransaction beginWriter() {

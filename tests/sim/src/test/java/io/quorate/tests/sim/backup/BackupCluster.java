@@ -28,6 +28,7 @@ import io.quorate.sql.api.BackupWire;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.internal.PartialRestore;
+import io.quorate.sql.script.OldData;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.StoredLocks;
 import io.quorate.tso.api.Timestamp;
@@ -163,6 +164,15 @@ public final class BackupCluster implements Gateways, AutoCloseable {
         lives.put(
                 node.env().node(),
                 new Life(node, world.machine(node.env().node()).env(), engine, tasks));
+    }
+
+    /// Fills the empty cluster with [OldData], and restarts its nodes as that release.
+    void load(String oldData, VersionRange release) {
+        Cluster.Node first = cluster.node(Cluster.NODES.getFirst());
+        world.run(
+                first.env(), () -> OldData.load(oldData, first.transactions(), first.tso().meta()));
+        Cluster.NODES.forEach(node -> cluster.restartAs(node, release));
+        assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
     }
 
     /// Runs the world until a client's work is done. All methods below block such a client.

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A restored database has the order of its original, also where a new one with that locale has another.
 class LocaleBackupTest {
+    private static final VersionRange PREVIOUS = new VersionRange(4, 5);
     private static final String TOWNS =
             """
             CREATE TABLE town (name text PRIMARY KEY) PARTITION BY RANGE (name);
@@ -47,11 +48,16 @@ class LocaleBackupTest {
 
     @Test
     void eachDatabaseKeepsItsOrder(@TempDir Path older, @TempDir Path newer) {
-        try (BackupCluster source = new BackupCluster(1, 0, new VersionRange(2, 4))) {
-            source.client(() -> fillAndBackUp(source, older));
+        try (BackupCluster source = new BackupCluster(1, 0, PREVIOUS)) {
+            source.load("old-locales", PREVIOUS);
+            source.client(() -> {
+                source.sql("ALTER DATABASE older RENAME TO english");
+                return fillAndBackUp(source, older);
+            });
         }
         try (BackupCluster target = new BackupCluster(2, 1)) {
             target.client(() -> {
+                target.sql("CREATE DATABASE english LOCALE 'en_US.UTF-8'");
                 fillAndBackUp(target, newer);
                 target.restorePart(older, null, new Selection("english", null, "older", null));
                 target.restorePart(newer, null, new Selection("english", null, "newer", null));
@@ -93,7 +99,6 @@ class LocaleBackupTest {
     }
 
     private static Timestamp fillAndBackUp(BackupCluster cluster, Path directory) {
-        cluster.sql("CREATE DATABASE english LOCALE 'en_US.UTF-8'");
         cluster.sql(0, "english", TOWNS);
         return cluster.backup(directory, false, Duration.ZERO);
     }

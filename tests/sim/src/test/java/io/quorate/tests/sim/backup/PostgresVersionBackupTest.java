@@ -1,12 +1,9 @@
 package io.quorate.tests.sim.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.common.codec.VersionRange;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,21 +30,6 @@ final class PostgresVersionBackupTest {
                 assertThat(target.sql("SHOW server_version")).containsExactly("18.0");
                 assertThat(target.sql("SELECT conname FROM pg_constraint WHERE contype = 'n'"))
                         .containsExactlyInAnyOrder("has_k", "old_k_not_null");
-                return true;
-            });
-        }
-    }
-
-    @Test
-    void versionFourRefusesTheOption() {
-        try (BackupCluster held = new BackupCluster(0, 0, new VersionRange(4, 4))) {
-            held.client(() -> {
-                held.sql("CREATE DATABASE older POSTGRES_VERSION 15");
-                for (String statement :
-                        List.of(TO_18, "CREATE DATABASE newer POSTGRES_VERSION 18")) {
-                    assertThatThrownBy(() -> held.sql(statement))
-                            .hasMessageContaining("needs cluster version 5");
-                }
                 return true;
             });
         }

@@ -2,7 +2,6 @@ package io.quorate.tests.sim.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Promise;
 import io.quorate.sql.feed.PgOutputReader;
 import io.quorate.tests.sim.schema.Scenario;
@@ -28,7 +27,7 @@ final class ConvertedPartitionsTest {
 
     @Test
     void changesKeepTheNameFilterAndColumnsOfTheTable() {
-        Connection client = start(VersionRange.SUPPORTED);
+        Connection client = start();
         client.run("CREATE TABLE q (k int) PARTITION BY LIST (k)");
         client.run("CREATE TABLE q_1 PARTITION OF q DEFAULT");
         String published = client.query(PUBLISHED);
@@ -59,7 +58,7 @@ final class ConvertedPartitionsTest {
 
     @Test
     void theRowsOfATruncatedOrDroppedPartitionAreDeleted() {
-        Connection client = start(VersionRange.SUPPORTED);
+        Connection client = start();
         client.run("BEGIN; DROP TABLE high; ROLLBACK");
         client.run("CREATE ROLE clerk; GRANT TRUNCATE ON low TO clerk");
         client.run("SET ROLE clerk; TRUNCATE low; RESET ROLE");
@@ -87,7 +86,7 @@ final class ConvertedPartitionsTest {
 
     @Test
     void partitionsFollowTheReplicaIdentityOfTheTable() {
-        Connection client = start(VersionRange.SUPPORTED);
+        Connection client = start();
         client.run("DROP PUBLICATION filtered; CREATE UNIQUE INDEX pair ON p (k, v)");
         client.run("ALTER TABLE p REPLICA IDENTITY USING INDEX pair");
         client.run("CREATE TABLE rest PARTITION OF p DEFAULT; INSERT INTO p VALUES (21, 0, 'c')");
@@ -105,23 +104,11 @@ final class ConvertedPartitionsTest {
                         "D p O[21, 1, c]");
     }
 
-    /// A node of 0.4.0 would log its writes under the names of the partitions.
-    @Test
-    void theConversionWaitsForTheEndOfARollingUpgrade() {
-        Connection client = start(new VersionRange(2, 4));
-        assertThat(client.query("TRUNCATE low")).isEqualTo("ERROR 0A000");
-        client.run("INSERT INTO p VALUES (12, 0, 'c')");
-        scenario.upgrade();
-        scenario.connect(1).run("TRUNCATE low");
-        assertThat(changes("everything"))
-                .containsExactly("I p N[12, 0, c]", "D p K[1, NULL, NULL]");
-    }
-
-    private Connection start(VersionRange release) {
+    private Connection start() {
         // The simulator's own collector ignores slots.
         scenario.cluster().collectNoGarbage();
         scenario.startWith("published-tree");
-        scenario.upgradeTo(release);
+        scenario.upgrade();
         Connection client = scenario.connect(2);
         client.run("SELECT pg_create_logical_replication_slot('s', 'pgoutput')");
         return client;

@@ -3,7 +3,6 @@ package io.quorate.tests.sim.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.SimWorld;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
@@ -12,7 +11,6 @@ import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.schema.Gateways;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /// Conflicts, privileges and copies of a subscription, in a simulated cluster without faults.
@@ -154,11 +152,8 @@ class SubscriptionRulesTest {
     }
 
     @Test
-    void anUnsubscribedTableShowsFromVersionFive() {
+    void anUnsubscribedTableMakesTheSubscriptionIncomplete() {
         run(() -> assertThat(stateAfterPublishingATable()).isEqualTo("incomplete"));
-        run(
-                world -> Gateways.withHolds(world, SplitConfig.STANDARD, new VersionRange(4, 4)),
-                () -> assertThat(stateAfterPublishingATable()).isEqualTo("streaming"));
     }
 
     private String stateAfterPublishingATable() {
@@ -172,12 +167,8 @@ class SubscriptionRulesTest {
     }
 
     private void run(Runnable scenario) {
-        run(world -> Gateways.withHolds(world, SplitConfig.STANDARD), scenario);
-    }
-
-    private void run(Function<SimWorld, Gateways> cluster, Runnable scenario) {
         try (SimWorld world = new SimWorld(1)) {
-            gateways = cluster.apply(world);
+            gateways = Gateways.withHolds(world, SplitConfig.STANDARD);
             SimPublisher.serve(gateways, () -> false);
             world.run(
                     world.env(),

@@ -2,7 +2,6 @@ package io.quorate.tests.sim.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
@@ -201,14 +200,7 @@ class OutboxSimTest {
 
     @Test
     void anIdNamesTheSnapshotOfATransactionThatWasCutOff() {
-        try (SimulatedDatabase database =
-                new SimulatedDatabase(
-                        1,
-                        (world, started) -> {
-                            Cluster cluster = new Cluster(world, started);
-                            cluster.startAs(new VersionRange(4, 4));
-                            return cluster;
-                        })) {
+        try (SimulatedDatabase database = new SimulatedDatabase(1)) {
             NodeId node = database.others(database.host()).getFirst();
             Session writer = database.connect(database.host());
             Session reader = database.connect(node);

@@ -306,15 +306,6 @@ class StoredHistoryTest {
     }
 
     @Test
-    void nothingIsStoredWhileANodeMayGoBackToTheLastRelease() throws IOException {
-        cluster.startAs(new VersionRange(4, 4));
-        Scenario.Connection client = record();
-        pass(11);
-        assertThat(stored(1)).isEmpty();
-        assertThat(client.query("SELECT *" + METRICS)).contains("0A000");
-    }
-
-    @Test
     void oddArgumentsGiveAnErrorOrNoRows() {
         Scenario.Connection client = record();
         String call = "SELECT count(*) FROM quorate_metric_history(%s)";

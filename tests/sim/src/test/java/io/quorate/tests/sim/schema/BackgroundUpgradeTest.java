@@ -2,7 +2,6 @@ package io.quorate.tests.sim.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Promise;
 import io.quorate.sim.SimDisk;
 import io.quorate.tests.sim.schema.Scenario.Connection;
@@ -231,23 +230,6 @@ final class BackgroundUpgradeTest {
                         client.query(
                                 "SELECT count(*) FROM pg_logical_slot_get_binary_changes('s', NULL, NULL, 'proto_version', '1', 'publication_names', 'everything') WHERE chr(get_byte(data, 0)) = 'I'"))
                 .isEqualTo("1");
-    }
-
-    @Test
-    void beforeVersion5AChangeOfAPartitionNeedsAPublicationViaTheRoot() {
-        scenario.startWith("published");
-        scenario.upgradeTo(new VersionRange(2, 4));
-        Connection client = scenario.connect(2);
-        client.run("SELECT pg_create_logical_replication_slot('s', 'pgoutput')");
-        String published = "SELECT tablename FROM pg_publication_tables";
-        String answer = client.query("CREATE INDEX ON p_1 (k)");
-        assertThat(client.query(published)).isEqualTo("p");
-        assertThat(answer).isEqualTo("ERROR 0A000");
-
-        client.run("ALTER PUBLICATION everything SET (publish_via_partition_root = true)");
-        client.run("CREATE INDEX ON p_1 (k)");
-        assertThat(isConverted(client)).isTrue();
-        assertThat(client.query(published)).isEqualTo("p");
     }
 
     @ParameterizedTest

@@ -2,7 +2,6 @@ package io.quorate.tests.sim.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
@@ -60,18 +59,6 @@ public final class Gateways {
                 world,
                 SnapshotConfig.STANDARD,
                 clients -> Cluster.withoutCollector(world, split, clients));
-    }
-
-    /// The same on nodes of another release.
-    public static Gateways withHolds(SimWorld world, SplitConfig split, VersionRange release) {
-        return new Gateways(
-                world,
-                SnapshotConfig.STANDARD,
-                clients -> {
-                    Cluster cluster = Cluster.withoutCollector(world, split, clients);
-                    cluster.startAs(release);
-                    return cluster;
-                });
     }
 
     private Gateways(

@@ -2,7 +2,6 @@ package io.quorate.tests.sim.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tso.api.ClusterMeta;
@@ -13,10 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/// A node that is cut off stops relying on its schema lease before any oracle of its cluster version can drop it.
+/// A node that is cut off stops relying on its schema lease before the oracle can drop it.
 class LeaseGraceTest {
     private static final long SCHEMA_VERSION = 1;
 
@@ -50,17 +47,14 @@ class LeaseGraceTest {
         assertThat(leaseTimeOnceHealed(holder)).isGreaterThan(last);
     }
 
-    @ParameterizedTest
-    @CsvSource({"4, false", "5, true"})
-    void anAnswerOutlastsTheShortGraceOnlyOnceAllNodesHaveTheLongOne(
-            int clusterVersion, boolean isTrusted) {
-        cluster.startAs(new VersionRange(clusterVersion, clusterVersion));
+    @Test
+    void anAnswerIsTrustedForHalfOfTheGrace() {
         Cluster.Node holder = other(awaitOracle());
         Timestamp last = drawAndCutOff(holder);
 
-        world.runFor(Duration.ofNanos(ClusterMeta.LEASE_GRACE_NANOS));
+        world.runFor(Duration.ofMillis(500));
 
-        assertThat(leaseTimeOnceHealed(holder).isAfter(last)).isEqualTo(!isTrusted);
+        assertThat(leaseTimeOnceHealed(holder)).isLessThanOrEqualTo(last);
     }
 
     private Cluster.Node awaitOracle() {

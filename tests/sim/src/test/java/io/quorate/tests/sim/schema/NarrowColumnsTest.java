@@ -9,6 +9,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.DescriptorCodec;
+import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tests.sim.Cluster;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /// The upgrade repairs the types that releases before 0.4.0 derived for COALESCE.
 final class NarrowColumnsTest {
+    private static final VersionRange OLD = new VersionRange(2, 3);
     private static final String QUERY =
             "SELECT id, coalesce(a, 'unknown') a, coalesce(n, 0.125) n, coalesce(n, 0) fitting FROM source";
     private static final String WIDE = "integer,character varying,numeric,numeric(3,1)";
@@ -58,6 +60,7 @@ final class NarrowColumnsTest {
                 ALTER TABLE padded ADD PRIMARY KEY (c); \
                 CREATE ROLE keeper; ALTER TABLE made OWNER TO keeper, ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY
                 """);
+        old = withOldDescriptors();
         scenario.world.runFor(Duration.ofSeconds(5));
         assertThat(types(old, "made")).isEqualTo(NARROW);
 
@@ -107,12 +110,16 @@ final class NarrowColumnsTest {
 
     /// Runs a script at cluster version 3, and stores its tables with the modifiers of `source`, as 0.3.0 did.
     private Connection oldRelease(String script) {
-        VersionRange release = new VersionRange(2, 3);
-        scenario.startAs(release);
+        scenario.startAs(OLD);
         scenario.connect(1)
                 .run(
                         "CREATE TABLE source (id int, a varchar(2), n numeric(3, 1)); INSERT INTO source VALUES (1, NULL, NULL), (2, 'a', 1.5); "
                                 + script);
+        return withOldDescriptors();
+    }
+
+    /// Rewrites the descriptors of all tables as 0.3.0 stored them, and restarts the nodes.
+    private Connection withOldDescriptors() {
         Cluster.Node node = scenario.cluster().node(new NodeId(1));
         scenario.world.call(
                 node.env(),
@@ -143,15 +150,17 @@ final class NarrowColumnsTest {
                         raw.put(
                                 row.key(),
                                 DescriptorCodec.write(
-                                        table.change()
-                                                .version(table.version())
-                                                .columns(columns)
+                                        RecordCopy.of(table)
+                                                .set(TableDescriptor::columns)
+                                                .to(columns)
+                                                .set(TableDescriptor::modifiersChecked)
+                                                .to(false)
                                                 .build()));
                     }
                     raw.commit(Timestamp.MAX);
                     return true;
                 });
-        scenario.upgradeTo(release);
+        scenario.upgradeTo(OLD);
         return scenario.connect(1);
     }
 

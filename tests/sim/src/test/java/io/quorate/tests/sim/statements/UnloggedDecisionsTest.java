@@ -2,10 +2,8 @@ package io.quorate.tests.sim.statements;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.RegionStoreOptions;
-import io.quorate.region.codec.CommitNotice;
 import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.StoredLocks;
 import io.quorate.tests.sim.schema.Scenario;
@@ -129,34 +127,6 @@ class UnloggedDecisionsTest {
         }
         cluster.world.runFor(Duration.ofSeconds(1));
         assertThat(reader.query(take)).isEqualTo("null");
-    }
-
-    @Test
-    void noticesBeginWithClusterVersionFive() {
-        List<CommitNotice> sent = new ArrayList<>();
-        cluster.world
-                .network()
-                .loseMessages(message -> {
-                    if (message instanceof CommitNotice notice) {
-                        sent.add(notice);
-                    }
-                    return false;
-                });
-        cluster.startAs(new VersionRange(4, 4));
-        createTable();
-        change(1);
-        assertThat(reader.query(SUMS)).isEqualTo("201|11");
-        assertThat(cluster.metric(3, RESOLVED)).isZero();
-        assertThat(sent).isEmpty();
-
-        cluster.upgrade();
-        for (int node = 2; node <= 3; node++) {
-            writer = cluster.connect(node);
-            change(node);
-        }
-
-        assertThat(writer.query(SUMS)).isEqualTo("201|33");
-        assertThat(sent).isNotEmpty();
     }
 
     private void createTable() {

@@ -2,7 +2,6 @@ package io.quorate.tests.sim.tracing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Promise;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tests.sim.schema.Scenario.Connection;
@@ -98,14 +97,8 @@ final class TracesTest {
     }
 
     @Test
-    void otherNodesTakePartOnlyAfterTheUpgrade() {
-        scenario.startAs(new VersionRange(4, 4));
-        Connection client = start();
-        client.run("SET tracing = on; " + TRANSFER);
-        assertThat(client.query(SPANS)).contains("prewrite|2", "call|2").doesNotContain("|1|");
-        assertThat(connect(3).query("SELECT count(*) FROM traces")).isEqualTo("0");
-
-        scenario.upgrade();
+    void aNodeListsTheTracesOfAllGateways() {
+        start();
         IntStream.of(1, 2).forEach(node -> connect(node).run("SET tracing = on; " + TRANSFER));
         assertThat(
                         connect(3)
