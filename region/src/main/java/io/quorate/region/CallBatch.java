@@ -29,7 +29,7 @@ record CallBatch(RegionStore store, ReplicaContext context) {
         asked.forEach(call -> parts.add(new Part(call)));
         Deadline deadline = Deadline.in(env, timeoutNanos);
         List<Supplier<RegionReply>> slow = new ArrayList<>(0);
-        ProposalBatch proposals = new ProposalBatch(context.proposals());
+        ProposalBatch proposals = new ProposalBatch(context.groups());
         try {
             for (Part part : parts) {
                 if (!part.stage(proposals, deadline)) {

@@ -5,13 +5,13 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.internal.Deadline;
+import io.quorate.raftstore.RaftStore;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.replica.ProposalBatch;
 import io.quorate.region.replica.RegionReplica;
-import io.quorate.region.replica.ReplicaContext;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,8 +30,9 @@ final class CommitNotices {
     /// A round logs the regions that have had a decision since the round before.
     private static final long ROUND_NANOS = 250_000_000L;
 
-    private final ReplicaContext context;
     private final Env env;
+    private final RaftStore groups;
+    private final StrayDecisions strays;
     private final Map<RegionId, RegionReplica> replicas;
 
     /// Work for the task.
@@ -44,9 +45,14 @@ final class CommitNotices {
     private Tasks.@Nullable Task task;
 
     /// @param replicas a live view
-    CommitNotices(ReplicaContext context, Map<RegionId, RegionReplica> replicas) {
-        this.context = context;
-        this.env = context.env();
+    CommitNotices(
+            Env env,
+            RaftStore groups,
+            StrayDecisions strays,
+            Map<RegionId, RegionReplica> replicas) {
+        this.env = env;
+        this.groups = groups;
+        this.strays = strays;
         this.replicas = replicas;
     }
 
@@ -68,7 +74,7 @@ final class CommitNotices {
             List<ByteSlice> keys = part.keys();
             RegionReplica replica = replicas.get(part.region());
             if (replica == null) {
-                context.strayDecisions().accept(DecidedLocks.of(txn, keys));
+                strays.commit(DecidedLocks.of(txn, keys));
                 continue;
             }
             if (mayBlock) {
@@ -115,7 +121,7 @@ final class CommitNotices {
     /// An entry may fail, so its replica stays watched until the next round.
     private void logDecidedBy(long dueNanos) {
         watched.removeIf(replica -> isStopped || !replica.hasDecidedLocks());
-        ProposalBatch batch = new ProposalBatch(context.proposals());
+        ProposalBatch batch = new ProposalBatch(groups);
         for (RegionReplica replica : watched) {
             env.tasks().attempt(TASK, () -> replica.stageDecided(dueNanos, batch));
         }

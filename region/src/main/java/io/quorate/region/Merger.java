@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.internal.RegionPlacement;
@@ -74,16 +75,15 @@ final class Merger {
     /// @param replicas a live view
     Merger(
             Env env,
+            RaftStore groups,
             Map<RegionId, RegionReplica> replicas,
-            GroupFeed.Reader changes,
-            RegionPlacement placement,
             RegionLeaders leaders,
             Merges merges,
             SplitConfig config) {
         this.env = env;
         this.replicas = replicas;
-        this.changes = changes;
-        this.placement = placement;
+        changes = groups.changes().reader();
+        placement = groups.regionPlacement();
         this.leaders = leaders;
         this.merges = merges;
         this.config = config;

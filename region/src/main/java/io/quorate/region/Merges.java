@@ -18,6 +18,7 @@ import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.region.merge.ReshapeRequest;
 import io.quorate.region.replica.RegionReplica;
+import io.quorate.region.replica.ReplicaContext;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -63,17 +64,11 @@ final class Merges {
     }
 
     /// @param replicas a live view
-    Merges(
-            Env env,
-            StorageEngine engine,
-            TimestampOracle oracle,
-            Map<RegionId, RegionReplica> replicas,
-            GroupFeed.Reader changes,
-            RegionLeaders leaders) {
-        this.changes = changes;
-        this.env = env;
-        this.engine = engine;
-        this.oracle = oracle;
+    Merges(ReplicaContext context, Map<RegionId, RegionReplica> replicas, RegionLeaders leaders) {
+        changes = context.groups().changes().reader();
+        env = context.env();
+        engine = context.engine();
+        oracle = context.oracle();
         this.replicas = replicas;
         this.leaders = leaders;
         committed = env.metrics().counter("quorate_region_merges_total");

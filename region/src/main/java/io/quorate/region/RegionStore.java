@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
@@ -61,42 +62,37 @@ import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.replica.ReplicaContext;
 import io.quorate.region.replica.ReplicaMetrics;
 import io.quorate.region.replica.concurrency.InstallBarrier;
-import io.quorate.region.replica.state.ChangeIndex;
 import io.quorate.region.replica.state.MergedReplicas;
 import io.quorate.region.replica.state.RegionRecords;
+import io.quorate.region.replica.state.StoreData;
 import io.quorate.region.replica.state.StoreRanges;
 import io.quorate.region.route.DirectoryReporter;
 import io.quorate.region.route.LocalRegions;
 import io.quorate.region.route.RegionDirectory;
 import io.quorate.region.route.RegionServices;
 import io.quorate.region.split.RegionSize;
-import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// The regions of one node: opens those found on the engine and those that splits make, and answers
-/// requests to them.
+/// The regions of one node. It answers the requests to them, and runs their background work.
 ///
-/// It starts in two stages. After [#start] it serves its own replicas, and after [#manage] it also takes part in the work of the
-/// cluster. Both add to one list of [Components], which [#close] stops in reverse, also after a stage has failed.
+/// It starts in two stages, and each creates the part that the next one needs. [#start] creates the
+/// [ReplicaOpener], and the store serves its own replicas. [#manage] creates the [StoreRegions], and the
+/// store takes part in the work of the cluster. Both add to one list of [Components], which [#close]
+/// stops in reverse, also after a stage has failed.
 ///
 /// Close it before the Raft store that runs its groups, and the engine after both.
 public final class RegionStore implements RegionService, LocalRegions, AutoCloseable {
     /// The first region of a cluster; the oracle's group has the number before it.
     public static final RegionId FIRST_REGION = new RegionId(2);
 
-    private static final Logger log = LoggerFactory.getLogger(RegionStore.class);
     private static final long REPORT_NANOS = 1_000_000_000L;
     private static final long READ_INDEX_NANOS = 500_000_000L;
 
@@ -117,20 +113,15 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final StrayDecisions strays;
     private final StoreMaintenance maintenance;
     private final WriteAdmission admission;
-    private final StoreRanges ranges;
-    private final MergedReplicas merged;
     private final StoreBirth birth;
-    private final TimestampOracle oracle;
     private final ConcurrentSkipListMap<RegionId, RegionReplica> replicas =
             new ConcurrentSkipListMap<>();
 
     private volatile boolean closed;
 
-    /// The splits that are applied and whose new regions are not all open yet.
-    private final AtomicInteger splitsOpening = new AtomicInteger();
-
-    /// Starts the rounds of merges; set by [#manage].
-    private volatile @Nullable Consumer<MergePolicy> mergeStarter;
+    // Each is null until its stage has started.
+    private volatile @Nullable ReplicaOpener opener;
+    private volatile @Nullable StoreRegions placed;
 
     private final Components components = new Components();
 
@@ -158,9 +149,6 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         this.groups = groups;
         engine = new VersionEngine(stored);
         this.options = options;
-        ranges = new StoreRanges(env.clock(), engine::flush, this::hasAcceptedSnapshot);
-        merged = new MergedReplicas(engine, ranges, this::mergedAway);
-        this.oracle = oracle;
         birth = new StoreBirth(engine);
         strays = new StrayDecisions(env);
         flushLoop = new FlushLoop(env, engine, options, this::refreshDurableIndexes);
@@ -169,40 +157,44 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         admission = new WriteAdmission(env, groups, monitor::backlog);
         sweepLoop = new SweepLoop(env, env.resourceUse().processors(), replicas::get);
         reclaimLoop = new ReclaimLoop(env, engine, () -> !groups.diskReserve().isLow());
-        ColumnCache columnCache =
-                new ColumnCache(env.clock(), options.memoBytesMax(), options.memoKeysMin());
-        env.metrics().gauge("quorate_region_memo_bytes", columnCache::bytes);
-        RowCache rowCache = new RowCache(options.rowCacheBytesMax());
-        env.metrics().gauge("quorate_region_row_cache_bytes", rowCache::bytes);
         context =
                 new ReplicaContext(
                         env,
-                        engine,
+                        groups,
+                        newData(),
                         oracle,
                         faults,
                         programs,
-                        columnCache,
-                        rowCache,
-                        new RecordTimes.Table(),
-                        ReplicaMetrics.of(env.metrics()),
-                        new ComingAndGoing(),
                         flushLoop,
-                        ranges,
-                        merged,
-                        new InstallBarrier(),
                         sweepLoop,
                         options.garbageMin(),
-                        groups.changes(),
-                        groups.requests(),
-                        groups::propose,
                         strays::commit,
+                        ReplicaMetrics.of(env.metrics()),
                         new OverdueNotices(),
                         new AtomicLong());
         recorder = new ClosedRecorder(env, groups);
-        closer = new TimestampCloser(context, replicas, recorder);
-        notices = new CommitNotices(context, replicas);
-        maintenance = new StoreMaintenance(env, groups, engine, replicas, this::resignAndDrop);
+        closer = new TimestampCloser(env, oracle, groups.changes().reader(), replicas, recorder);
+        notices = new CommitNotices(env, groups, strays, replicas);
+        maintenance = new StoreMaintenance(env, groups, engine, replicas);
         components.onStop(this::closeReplicas);
+    }
+
+    private StoreData newData() {
+        StoreRanges ranges = new StoreRanges(env.clock(), engine::flush, this::hasAcceptedSnapshot);
+        ColumnCache columns =
+                new ColumnCache(env.clock(), options.memoBytesMax(), options.memoKeysMin());
+        env.metrics().gauge("quorate_region_memo_bytes", columns::bytes);
+        RowCache rows = new RowCache(options.rowCacheBytesMax());
+        env.metrics().gauge("quorate_region_row_cache_bytes", rows::bytes);
+        MergedReplicas merged = new MergedReplicas(engine, ranges, this::mergedAway);
+        return new StoreData(
+                engine,
+                ranges,
+                merged,
+                columns,
+                rows,
+                new InstallBarrier(),
+                new RecordTimes.Table());
     }
 
     /// Makes the first region, which holds all keys, with these replicas. Every one of them is told
@@ -214,6 +206,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 || groups.hasLeft(FIRST_REGION.group())) {
             return;
         }
+        Check.that(opener == null, "a store is bootstrapped before it starts");
         EngineBatch batch = new EngineBatch();
         RegionRecords.putNewRegion(
                 batch,
@@ -225,7 +218,11 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
 
     /// Opens every region found on the engine and answers calls from now on.
     public void start() {
-        openReplicas();
+        ReplicaOpener started =
+                new ReplicaOpener(
+                        context, replicas, birth, maintenance::resignAndDrop, () -> closed);
+        started.start();
+        opener = started;
         components.start(flushLoop::start, flushLoop::stop);
         components.start(sweepLoop::start, sweepLoop::stop);
         components.start(monitor::start, monitor::stop);
@@ -235,46 +232,23 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         components.start(this::serve, this::stopServing);
     }
 
-    private void openReplicas() {
-        if (groups.hasDamage()) {
-            birth.set(null);
-        }
-        List<RegionDescriptor> found = RegionRecords.readDescriptors(engine);
-        ranges.own(found);
-        // Snapshots are finished first: they may replace other replicas.
-        for (GroupId group : groups.unfinished()) {
-            open(new RegionId(group.value()), null);
-            join(group);
-        }
-        for (RegionDescriptor region : found) {
-            open(region.id(), null);
-        }
-        groups.onUnknownGroup(this::invited);
-        groups.onUnknownCandidate(this::joinIfFresh);
-    }
-
     private void serve() {
+        Network network = env.network();
         env.metrics().gauge("quorate_region_replicas_count", replicas::size);
-        env.network()
-                .serve(
-                        RegionServices.REGION,
-                        (_, call) -> execute(call, options.requestTimeoutNanos()));
-        env.network()
-                .serve(
-                        RegionServices.BATCH,
-                        (_, calls) -> executeAll(calls, RegionServices.BATCH_NANOS));
-        env.network().listen(CommitNotice.TOPIC, (_, notice) -> notices.receive(notice, false));
-        env.network().serve(RegionServices.LOCATE, (_, range) -> locate(range));
-        env.network().serve(RegionServices.READ_INDEX, (_, request) -> readIndex(request));
+        network.serve(
+                RegionServices.REGION, (_, call) -> execute(call, options.requestTimeoutNanos()));
+        network.serve(
+                RegionServices.BATCH, (_, calls) -> executeAll(calls, RegionServices.BATCH_NANOS));
+        network.listen(CommitNotice.TOPIC, (_, notice) -> notices.receive(notice, false));
+        network.serve(RegionServices.LOCATE, (_, range) -> locate(range));
+        network.serve(RegionServices.READ_INDEX, (_, request) -> readIndex(request));
         QuietRegions quiet = new QuietRegions(context, replicas);
-        env.network().serve(RegionServices.CLOSE, (_, request) -> quiet.close(request));
-        env.network().serve(RegionServices.STATUS, (_, range) -> status(range));
-        env.network()
-                .serve(
-                        SizeEstimates.SERVICE,
-                        (_, range) -> closed ? -1 : RegionSize.withLocks(engine, range));
-        env.network()
-                .serve(MaintenanceRequest.SERVICE, (_, request) -> maintenance.handle(request));
+        network.serve(RegionServices.CLOSE, (_, request) -> quiet.close(request));
+        network.serve(RegionServices.STATUS, (_, range) -> status(range));
+        network.serve(
+                SizeEstimates.SERVICE,
+                (_, range) -> closed ? -1 : RegionSize.withLocks(engine, range));
+        network.serve(MaintenanceRequest.SERVICE, (_, request) -> maintenance.handle(request));
     }
 
     /// For Quorate's own modules. Its type is internal, so any release may change it.
@@ -285,6 +259,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     /// Starts the store's cluster-wide work, such as splits and reports to the directory, and returns its router.
     /// Once, after [#start].
     public RegionRouter manage(RegionManagement management) {
+        ReplicaOpener started = Check.present(opener, "a store is started before it is managed");
         RegionDirectory.serve(env);
         DirectoryReporter reporter =
                 new DirectoryReporter(
@@ -310,13 +285,42 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
 
         Splitter splitter = new Splitter(env, groups, replicas, management, current);
         repeat("region-split", management.split().roundNanos(), splitter::round);
-
-        serveMerges(management, splitter, new RegionLeaders(env, router));
+        placed = serveMerges(management.split(), splitter, new RegionLeaders(env, router));
+        repeat(
+                "region-birth",
+                REPORT_NANOS,
+                () -> birth.drawIfUnknown(management.allocateIds(), groups.forgetfulReplicas()));
+        StaleReplicas stale =
+                new StaleReplicas(context, started, closer.awake(), management.directoryHost());
+        repeat("region-stale", StaleReplicas.ROUND_NANOS, stale::round);
         return router;
     }
 
+    /// A store takes part in the merges of others, and ends those that it inherits, even if it starts none.
+    private StoreRegions serveMerges(SplitConfig config, Splitter splitter, RegionLeaders leaders) {
+        Merges merges = new Merges(context, replicas, leaders);
+        Merger merger = new Merger(env, groups, replicas, leaders, merges, config);
+        StoreRegions regions = new StoreRegions(replicas, splitter, merger, config);
+        groups.regionPlacement().attach(regions);
+        env.network().serve(Neighbour.SERVICE, (_, region) -> merger.describe(region));
+        env.network()
+                .serve(ReshapeRequest.SERVICE, (_, request) -> reshape(request, splitter, merges));
+        repeat("region-unmerge", config.roundNanos(), merges::recover);
+        return regions;
+    }
+
+    private boolean reshape(ReshapeRequest request, Splitter splitter, Merges merges) {
+        return !closed
+                && switch (request) {
+                    case ReshapeRequest.Log step -> merges.log(step);
+                    case ReshapeRequest.Confirm confirm -> merges.confirm(confirm);
+                    case ReshapeRequest.Split split -> splitter.split(split);
+                    case ReshapeRequest.Scatter scatter -> splitter.scatter(scatter.region());
+                };
+    }
+
     /// From now on the replicas of each region that is led here are compared once in that time, and a bad one is rebuilt.
-    /// Once, after [#manage].
+    /// Call it once.
     public void checkReplicasEvery(Duration interval) {
         Check.that(interval.toMillis() > 0, "an interval takes time");
         BackgroundChecks checks = new BackgroundChecks(env, replicas.values(), interval.toMillis());
@@ -338,60 +342,10 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
 
     /// From now on the regions that are led here take over small idle neighbours. Once, after [#manage].
     public void startMerging(MergePolicy policy) {
-        Check.present(mergeStarter, "a store is managed before it merges").accept(policy);
-    }
-
-    /// A store takes part in the merges of others, and ends those that it inherits, even if it starts none.
-    private void serveMerges(
-            RegionManagement management, Splitter splitter, RegionLeaders leaders) {
-        SplitConfig config = management.split();
-        Merges merges =
-                new Merges(env, engine, oracle, replicas, groups.changes().reader(), leaders);
-        Merger merger =
-                new Merger(
-                        env,
-                        replicas,
-                        groups.changes().reader(),
-                        groups.regionPlacement(),
-                        leaders,
-                        merges,
-                        config);
-        groups.regionPlacement().attach(new StoreRegions(replicas, splitter, merger, config));
-        env.network().serve(Neighbour.SERVICE, (_, region) -> merger.describe(region));
-        env.network()
-                .serve(
-                        ReshapeRequest.SERVICE,
-                        (_, request) ->
-                                !closed
-                                        && switch (request) {
-                                            case ReshapeRequest.Log step -> merges.log(step);
-                                            case ReshapeRequest.Confirm confirm ->
-                                                    merges.confirm(confirm);
-                                            case ReshapeRequest.Split split ->
-                                                    splitter.split(split);
-                                            case ReshapeRequest.Scatter scatter ->
-                                                    splitter.scatter(scatter.region());
-                                        });
-        StaleReplicas stale =
-                new StaleReplicas(
-                        env,
-                        groups,
-                        closer.awake(),
-                        merged,
-                        management.directoryHost(),
-                        this::discardUnopened);
-        repeat(
-                "region-birth",
-                REPORT_NANOS,
-                () -> birth.drawIfUnknown(management.allocateIds(), groups.forgetfulReplicas()));
-        repeat("region-stale", StaleReplicas.ROUND_NANOS, stale::round);
-        repeat("region-unmerge", config.roundNanos(), merges::recover);
-        mergeStarter =
-                policy -> {
-                    if (config.mergeIdleNanos() > 0) {
-                        repeat("region-merge", config.roundNanos(), () -> merger.round(policy));
-                    }
-                };
+        StoreRegions parts = Check.present(placed, "a store is managed before it merges");
+        if (parts.config().mergeIdleNanos() > 0) {
+            repeat("region-merge", parts.config().roundNanos(), () -> parts.merger().round(policy));
+        }
     }
 
     private void repeat(String name, long pauseNanos, Runnable round) {
@@ -489,7 +443,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         RegionCall complete = call;
         if (call.drawsTimestamp()) {
             try {
-                complete = call.withDrawn(oracle.next());
+                complete = call.withDrawn(context.oracle().next());
             } catch (QuorateException unreachable) {
                 return new RegionError.ServerBusy(unreachable.message());
             }
@@ -545,7 +499,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     @Override
     public List<RegionLocation> locate(KeyRange range) {
         List<RegionLocation> found = new ArrayList<>();
-        for (RegionId id : ranges.in(range)) {
+        for (RegionId id : context.data().ranges().in(range)) {
             RegionReplica replica = replicas.get(id);
             if (replica != null) {
                 RegionDescriptor region = replica.descriptor();
@@ -598,7 +552,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     }
 
     private @Nullable RegionReplica replicaOf(ByteSlice key) {
-        List<RegionId> owners = ranges.in(new KeyRange(key, key.successor()));
+        List<RegionId> owners = context.data().ranges().in(new KeyRange(key, key.successor()));
         return owners.isEmpty() ? null : replicas.get(owners.getFirst());
     }
 
@@ -626,74 +580,21 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 .map(replica -> env.tasks().start("store-locks", replica::storeLocks))
                 .toList()
                 .forEach(Tasks.Task::join);
-        closed = true;
-        maintenance.close();
-        engine.stopWaiting();
+        markClosed();
     }
 
     private void closeReplicas() {
         // A store that never came to serve must open no more regions either, and its
         // appliers must not wait for disk space: the Raft store joins them when it closes.
-        closed = true;
-        engine.stopWaiting();
+        markClosed();
         replicas.values().forEach(RegionReplica::close);
     }
 
-    /// Told by the threads that apply entries.
-    private final class ComingAndGoing implements ReplicaContext.Births {
-        /// Opening a group touches the disk, so it is done elsewhere.
-        @Override
-        public void born(
-                List<RegionDescriptor> born,
-                Timestamp newestRead,
-                Timestamp closedAt,
-                @Nullable NodeId parentLeader) {
-            Origin origin = new Origin(newestRead, closedAt, parentLeader);
-            splitsOpening.incrementAndGet();
-            env.tasks()
-                    .start(
-                            "open-regions",
-                            () -> {
-                                try {
-                                    born.forEach(region -> open(region.id(), origin));
-                                } finally {
-                                    splitsOpening.decrementAndGet();
-                                }
-                            });
-        }
-
-        @Override
-        public void destroyed(RegionId region) {
-            replicas.remove(region);
-            groups.changes().mark(region.group());
-            log.info("left region={}", region);
-        }
-
-        @Override
-        public void lost(RegionId region) {
-            log.warn("replica joins anew, it lacks the source of a merge region={}", region);
-            env.tasks().start("drop-" + region, () -> resignAndDrop(region.group()));
-        }
+    private void markClosed() {
+        closed = true;
+        maintenance.close();
+        engine.stopWaiting();
     }
-
-    /// The followers of an idle group wait for its leader as long as its store is up.
-    private void resignAndDrop(GroupId id) {
-        RaftGroup group = groups.group(id);
-        for (int tries = 0; group != null && group.status().leading() && !closed; tries++) {
-            List<NodeId> voters = group.status().voters();
-            NodeId heir = voters.get(tries % voters.size());
-            if (!heir.equals(env.node())) {
-                group.transferLeadership(heir);
-            }
-            env.tasks().sleepNanos(REPORT_NANOS);
-        }
-        groups.drop(id);
-    }
-
-    /// What a region inherits from the one that it was split off.
-    ///
-    /// @param leader who should lead it first; null if nobody in particular
-    private record Origin(Timestamp newestRead, Timestamp closedAt, @Nullable NodeId leader) {}
 
     private void mergedAway(RegionId region) {
         RegionReplica replica = replicas.remove(region);
@@ -703,147 +604,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         }
     }
 
-    /// Opens a region if the engine still has it.
-    ///
-    /// @param origin null for one that was found at the start
-    private void open(RegionId id, @Nullable Origin origin) {
-        whileNothingChanges(() -> {
-            RegionDescriptor region = RegionRecords.descriptor(engine, id);
-            if (closed || replicas.containsKey(id)) {
-                // One that joined before the split came gets a snapshot.
-                return;
-            }
-            if (region == null) {
-                ranges.release(id);
-            } else if (groups.isDamaged(id.group())
-                    || (origin != null
-                            && (groups.hasLeft(id.group()) || groups.group(id.group()) != null))) {
-                joinAnew(region);
-            } else {
-                open(
-                        region,
-                        origin == null ? new Origin(Timestamp.ZERO, Timestamp.ZERO, null) : origin);
-            }
-        });
-    }
-
-    private void open(RegionDescriptor region, Origin origin) {
-        RegionReplica replica = new RegionReplica(context, region, origin.newestRead());
-        replica.closed().closeAt(origin.closedAt(), 0);
-        replica.open(
-                groups.open(
-                        region.id().group(),
-                        votersFrom(region.replicas(), origin.leader()),
-                        replica.stateMachine()));
-        replicas.put(region.id(), replica);
-        groups.changes().mark(region.id().group());
-        if (replica.isSweepBehind()) {
-            sweepLoop.wanted(region.id());
-        }
-        log.info("opened region={} epoch={} range={}", region.id(), region.epoch(), region.range());
-    }
-
-    private void discardUnopened() {
-        whileNothingChanges(groups::discardUnopened);
-    }
-
-    /// No other region is opened, joined or merged away meanwhile.
-    private void whileNothingChanges(Runnable body) {
-        merged.exclusive().lock();
-        try {
-            body.run();
-        } finally {
-            merged.exclusive().unlock();
-        }
-    }
-
-    /// Joins a region, unless the regions of a split are about to open. Otherwise this could happen:
-    ///
-    /// 1. A split is applied, and another thread is started to open its new regions.
-    /// 2. An invitation arrives first, for one of them or for a region that a later split in their logs will make.
-    /// 3. The store joins with an empty replica, which discards that region's log and its right to vote.
-    ///
-    /// An invitation that is ignored here is repeated.
-    private void invited(GroupId group) {
-        whileNothingChanges(() -> {
-            if (splitsOpening.get() == 0) {
-                join(group);
-            }
-        });
-    }
-
-    /// Other stores made this one a member of a region. Until its snapshot came it is a replica that
-    /// knows nothing. A region that a split is about to make here again is not joined: it would forget
-    /// what its log holds.
-    private void join(GroupId group) {
-        if (group.value() < FIRST_REGION.value()) {
-            return;
-        }
-        RegionId id = new RegionId(group.value());
-        whileNothingChanges(() -> {
-            if (!closed
-                    && !replicas.containsKey(id)
-                    && !groups.isAwaited(group)
-                    && RegionRecords.tombstone(engine, id) == null) {
-                join(id);
-            }
-        });
-    }
-
-    /// A region that has no leader yet may need this store's vote.
-    private void joinIfFresh(GroupId group) {
-        if (isFresh(new RegionId(group.value()))) {
-            invited(group);
-        }
-    }
-
-    private boolean isFresh(RegionId region) {
-        return birth.precedes(region) && !groups.hasTraceOf(region.group());
-    }
-
-    /// The log lost or discarded something of the region, which waits for a snapshot now. Its records go, so that
-    /// nothing relies on its data; that stays until other data takes its place.
-    private void joinAnew(RegionDescriptor region) {
-        log.warn(
-                "region joins anew, its log is damaged or gone region={} epoch={} range={}",
-                region.id(),
-                region.epoch(),
-                region.range());
-        EngineBatch records = new EngineBatch();
-        ChangeIndex.delete(engine, region.id());
-        RegionRecords.delete(records, region.id());
-        engine.write(records);
-        ranges.release(region.id());
-        join(region.id());
-    }
-
-    /// A replica that is still being destroyed is joined at the leader's next invitation.
-    private void join(RegionId id) {
-        if (groups.group(id.group()) != null) {
-            return;
-        }
-        RegionReplica replica = RegionReplica.unborn(context, id);
-        replica.open(
-                isFresh(id)
-                        ? groups.joinFresh(id.group(), replica.stateMachine())
-                        : groups.join(id.group(), replica.stateMachine()));
-        replicas.put(id, replica);
-        groups.changes().mark(id.group());
-        log.info("joined region={}", id);
-    }
-
     private boolean hasAcceptedSnapshot(RegionId region) {
         RaftGroup group = groups.group(region.group());
         return group != null && group.status().commitIndex() > group.status().appliedIndex();
-    }
-
-    /// The same voters, the one that should lead first in front.
-    private static List<NodeId> votersFrom(List<NodeId> voters, @Nullable NodeId leader) {
-        List<NodeId> ordered = new ArrayList<>(voters);
-        if (leader != null && ordered.remove(leader)) {
-            ordered.addFirst(leader);
-        }
-        return ordered;
     }
 
     private void refreshDurableIndexes() {

@@ -10,6 +10,7 @@ import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.replica.RegionReplica;
+import io.quorate.region.replica.ReplicaContext;
 import io.quorate.region.replica.state.MergedReplicas;
 import io.quorate.region.route.RegionServices;
 import io.quorate.tso.api.Timestamp;
@@ -45,7 +46,7 @@ final class StaleReplicas {
     private final Map<RegionId, RegionReplica> replicas;
     private final MergedReplicas merged;
     private final Supplier<@Nullable NodeId> directoryHost;
-    private final Runnable discardUnopened;
+    private final ReplicaOpener opener;
     private final Map<RegionId, Progress> progress = new HashMap<>();
     private long rounds;
     private int roundsSinceReplay;
@@ -56,18 +57,16 @@ final class StaleReplicas {
 
     /// @param replicas a live view of those that are not quiet: the others have a leader
     StaleReplicas(
-            Env env,
-            RaftStore groups,
+            ReplicaContext context,
+            ReplicaOpener opener,
             Map<RegionId, RegionReplica> replicas,
-            MergedReplicas merged,
-            Supplier<@Nullable NodeId> directoryHost,
-            Runnable discardUnopened) {
-        this.env = env;
-        this.groups = groups;
+            Supplier<@Nullable NodeId> directoryHost) {
+        env = context.env();
+        groups = context.groups();
         this.replicas = replicas;
-        this.merged = merged;
+        merged = context.data().merged();
         this.directoryHost = directoryHost;
-        this.discardUnopened = discardUnopened;
+        this.opener = opener;
     }
 
     void round() {
@@ -75,7 +74,7 @@ final class StaleReplicas {
         if (roundsSinceReplay < UNOPENED_ROUNDS) {
             roundsSinceReplay = groups.isReplaying() ? 0 : roundsSinceReplay + 1;
             if (roundsSinceReplay == UNOPENED_ROUNDS) {
-                discardUnopened.run();
+                opener.discardUnopened();
             }
         }
         progress.keySet().retainAll(replicas.keySet());

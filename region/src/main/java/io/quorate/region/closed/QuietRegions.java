@@ -54,7 +54,7 @@ public final class QuietRegions {
         env = context.env();
         this.context = context;
         this.replicas = replicas;
-        changes = context.changes().reader();
+        changes = context.groups().changes().reader();
         incarnation = env.random().nextLong();
     }
 

@@ -16,7 +16,6 @@ import io.quorate.region.codec.CloseRequest.Answer;
 import io.quorate.region.codec.CloseRequest.Cursor;
 import io.quorate.region.codec.CloseRequest.Reply;
 import io.quorate.region.replica.RegionReplica;
-import io.quorate.region.replica.ReplicaContext;
 import io.quorate.region.route.RegionServices;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -87,13 +86,15 @@ public final class TimestampCloser {
 
     /// @param replicas a live view
     public TimestampCloser(
-            ReplicaContext context,
+            Env env,
+            TimestampOracle oracle,
+            GroupFeed.Reader changes,
             Map<RegionId, RegionReplica> replicas,
             ClosedRecorder recorder) {
         this.recorder = recorder;
-        env = context.env();
-        oracle = context.oracle();
-        changes = context.changes().reader();
+        this.env = env;
+        this.oracle = oracle;
+        this.changes = changes;
         env.metrics().gauge("quorate_region_awake_replicas_count", awake::size);
         this.replicas = replicas;
         env.metrics()

@@ -3,6 +3,7 @@ package io.quorate.region.maintenance;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,12 +48,12 @@ public final class StoreMaintenance {
     private static final int REST_SHARE = 9;
 
     private static final long REST_NANOS_MAX = 200_000_000L;
+    private static final long RESIGN_PAUSE_NANOS = 1_000_000_000L;
 
     private final Env env;
     private final RaftStore groups;
     private final StorageEngine engine;
     private final Map<RegionId, RegionReplica> replicas;
-    private final Consumer<GroupId> drop;
     private final Map<Long, Job> jobs = new ConcurrentHashMap<>();
     private final AtomicInteger computing = new AtomicInteger();
 
@@ -63,18 +63,15 @@ public final class StoreMaintenance {
     private volatile boolean isClosed;
 
     /// @param replicas a live view
-    /// @param drop hands a group's leadership over if it is here, and begins to destroy the replica
     public StoreMaintenance(
             Env env,
             RaftStore groups,
             StorageEngine engine,
-            Map<RegionId, RegionReplica> replicas,
-            Consumer<GroupId> drop) {
+            Map<RegionId, RegionReplica> replicas) {
         this.env = env;
         this.groups = groups;
         this.engine = engine;
         this.replicas = replicas;
-        this.drop = drop;
         // An alert on its increase needs a sample from before the first mismatch.
         env.metrics().counter(ReplicaCheck.MISMATCHES);
     }
@@ -93,6 +90,21 @@ public final class StoreMaintenance {
             case MaintenanceRequest.Rebuild(RegionId region) -> doneIf(rebuild(region));
             case MaintenanceRequest.Compact(KeyRange range) -> compact(range);
         };
+    }
+
+    /// Begins to destroy a replica. A leader first hands over, because the followers of an idle group
+    /// wait for it as long as its store is up.
+    public void resignAndDrop(GroupId id) {
+        RaftGroup group = groups.group(id);
+        for (int tries = 0; group != null && group.status().leading() && !isClosed; tries++) {
+            List<NodeId> voters = group.status().voters();
+            NodeId heir = voters.get(tries % voters.size());
+            if (!heir.equals(env.node())) {
+                group.transferLeadership(heir);
+            }
+            env.tasks().sleepNanos(RESIGN_PAUSE_NANOS);
+        }
+        groups.drop(id);
     }
 
     /// Has the work under way end soon, so that the engine can close.
@@ -143,7 +155,7 @@ public final class StoreMaintenance {
                 "the replica of region "
                         + region.group().value()
                         + " differs from its peers and is rebuilt");
-        drop.accept(region.group());
+        resignAndDrop(region.group());
         while (group.equals(groups.group(region.group())) && !isClosed) {
             env.tasks().sleepNanos(DROP_POLL_NANOS);
         }

@@ -81,7 +81,7 @@ record DecisionCarrier(
             if (keys.isEmpty()) {
                 return;
             }
-            ProposalBatch batch = new ProposalBatch(context.proposals());
+            ProposalBatch batch = new ProposalBatch(context.groups());
             try {
                 // Commands may wait for these keys.
                 Priority.FOREGROUND.run(() -> stage(term, keys, batch));

@@ -2,21 +2,20 @@ package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
+import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.internal.Proposal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /// Log entries that are proposed together. Other commands may wait for their keys, so the owner must not wait for
 /// anything before it submits them, and must submit them whatever happens. For one thread.
 public final class ProposalBatch {
-    private final Consumer<List<Proposal>> store;
+    private final RaftStore store;
     private final List<Proposal> proposals = new ArrayList<>(1);
 
-    /// @param store see [io.quorate.raftstore.RaftStore#propose]
-    public ProposalBatch(Consumer<List<Proposal>> store) {
+    public ProposalBatch(RaftStore store) {
         this.store = store;
     }
 
@@ -28,7 +27,7 @@ public final class ProposalBatch {
 
     public void submit() {
         if (!proposals.isEmpty()) {
-            store.accept(proposals);
+            store.propose(proposals);
         }
     }
 }

@@ -15,9 +15,7 @@ import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.ReplicaCache;
-import io.quorate.region.cache.RowCache;
 import io.quorate.region.command.VersionFiles;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.layout.TieredLock;
@@ -27,13 +25,13 @@ import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.HeadUpdates;
 import io.quorate.region.mvcc.RecordTimes;
 import io.quorate.region.mvcc.Retention;
-import io.quorate.region.replica.concurrency.InstallBarrier;
 import io.quorate.region.replica.state.ChangeIndex;
 import io.quorate.region.replica.state.MachineLifecycle;
 import io.quorate.region.replica.state.MergedReplicas;
 import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.replica.state.RegionRecords.Applied;
 import io.quorate.region.replica.state.RegionSnapshot;
+import io.quorate.region.replica.state.StoreData;
 import io.quorate.region.replica.state.StoreRanges;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
@@ -132,33 +130,12 @@ final class RegionMachine implements BatchingMachine {
         void flushWanted();
     }
 
-    /// What the machines of a store share; see [ReplicaContext].
-    record Surroundings(
-            VersionEngine engine,
-            StoreRanges ranges,
-            MergedReplicas merged,
-            InstallBarrier installs,
-            ColumnCache columnCache,
-            RowCache rowCache,
-            RecordTimes.Table recordTimes) {
-        static Surroundings of(ReplicaContext context) {
-            return new Surroundings(
-                    context.engine(),
-                    context.ranges(),
-                    context.merged(),
-                    context.installs(),
-                    context.columnCache(),
-                    context.rowCache(),
-                    context.recordTimes());
-        }
-    }
-
-    RegionMachine(Surroundings context, RegionDescriptor descriptor, Listener listener) {
-        this.engine = context.engine();
-        this.ranges = context.ranges();
-        this.merged = context.merged();
-        this.installer = new SnapshotInstaller(context, this, listener);
-        this.cache = new ReplicaCache(context.columnCache(), context.rowCache());
+    RegionMachine(StoreData data, RegionDescriptor descriptor, Listener listener) {
+        this.engine = data.engine();
+        this.ranges = data.ranges();
+        this.merged = data.merged();
+        this.installer = new SnapshotInstaller(data, this, listener);
+        this.cache = new ReplicaCache(data.columnCache(), data.rowCache());
         this.lockRemovals = new LockRemovals(engine);
         this.size = new RegionSize(engine);
         this.descriptor = descriptor;
@@ -167,7 +144,7 @@ final class RegionMachine implements BatchingMachine {
                 isUnborn()
                         ? new Applied(0, 0, 0, Timestamp.ZERO)
                         : RegionRecords.applied(engine, descriptor.id());
-        recordTimes = new RecordTimes(context.recordTimes());
+        recordTimes = new RecordTimes(data.recordTimes());
         recordTimes.addAll(applied.newest());
         changes = new ChangeIndex(engine, descriptor.id(), applied.newest());
         retention = RegionRecords.retention(engine, descriptor.id());

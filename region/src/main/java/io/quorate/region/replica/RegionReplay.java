@@ -21,6 +21,7 @@ import io.quorate.region.mvcc.Retention;
 import io.quorate.region.replica.concurrency.InstallBarrier;
 import io.quorate.region.replica.state.MergedReplicas;
 import io.quorate.region.replica.state.RegionRecords;
+import io.quorate.region.replica.state.StoreData;
 import io.quorate.region.replica.state.StoreRanges;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class RegionReplay {
     private final StoredLog log;
     private final StorageEngine engine;
-    private final RegionMachine.Surroundings around;
+    private final StoreData data;
     private final TreeMap<RegionId, RegionMachine> machines = new TreeMap<>();
 
     /// The regions that may have entries left.
@@ -61,14 +62,14 @@ public final class RegionReplay {
         this.log = log;
         this.engine = engine;
         StoreRanges ranges = new StoreRanges(env.clock(), engine::flush, _ -> false);
-        around =
-                new RegionMachine.Surroundings(
+        data =
+                new StoreData(
                         engine,
                         ranges,
                         new MergedReplicas(engine, ranges, stopped::add),
-                        new InstallBarrier(),
                         new ColumnCache(env.clock(), 0, 1),
                         new RowCache(0),
+                        new InstallBarrier(),
                         new RecordTimes.Table());
         List<RegionDescriptor> found = RegionRecords.readDescriptors(engine);
         ranges.own(found);
@@ -158,8 +159,7 @@ public final class RegionReplay {
         if (source == null) {
             return apply(id, page.stream().takeWhile(entry -> mergeSource(entry) == null).toList());
         }
-        return (isForced
-                        || around.merged().frozenSource(machineOf(id).descriptor(), source) != null)
+        return (isForced || data.merged().frozenSource(machineOf(id).descriptor(), source) != null)
                 && apply(id, List.of(page.getFirst()));
     }
 
@@ -194,7 +194,7 @@ public final class RegionReplay {
     }
 
     private RegionMachine open(RegionDescriptor region) {
-        RegionMachine machine = new RegionMachine(around, region, new Births(region.id()));
+        RegionMachine machine = new RegionMachine(data, region, new Births(region.id()));
         machines.put(region.id(), machine);
         pending.add(region.id());
         return machine;

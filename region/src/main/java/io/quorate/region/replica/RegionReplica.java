@@ -42,6 +42,7 @@ import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.HeldLocks;
+import io.quorate.region.replica.ReplicaContext.Births;
 import io.quorate.region.replica.WritePipeline.Work;
 import io.quorate.region.replica.concurrency.Latches;
 import io.quorate.region.replica.concurrency.LockWaiters;
@@ -73,6 +74,7 @@ public final class RegionReplica {
     private static final long HAND_OVER_NANOS = 1_000_000_000L;
 
     private final ReplicaContext context;
+    private final Births births;
     private final GroupId groupId;
     private final RegionMachine machine;
     private final Sweeper sweeper;
@@ -100,21 +102,23 @@ public final class RegionReplica {
 
     /// @param newestRead up to where the keys may have been read before
     public RegionReplica(
-            ReplicaContext context, RegionDescriptor descriptor, Timestamp newestRead) {
+            ReplicaContext context,
+            Births births,
+            RegionDescriptor descriptor,
+            Timestamp newestRead) {
         this.context = context;
+        this.births = births;
         groupId = descriptor.id().group();
         load = new RegionLoad(context.env().clock());
         guard = new ReadGuard(newestRead, context.readFloor(), this::markChanged);
-        machine =
-                new RegionMachine(
-                        RegionMachine.Surroundings.of(context), descriptor, new MachineListener());
+        machine = new RegionMachine(context.data(), descriptor, new MachineListener());
         sweeper = new Sweeper(context, machine);
         closed = new ClosedTimestamp(machine::appliedIndex);
     }
 
     /// A region that other stores have made this one a member of: it waits for a snapshot.
-    public static RegionReplica unborn(ReplicaContext context, RegionId id) {
-        return new RegionReplica(context, RegionMachine.unborn(id), Timestamp.ZERO);
+    public static RegionReplica unborn(ReplicaContext context, Births births, RegionId id) {
+        return new RegionReplica(context, births, RegionMachine.unborn(id), Timestamp.ZERO);
     }
 
     public StateMachine stateMachine() {
@@ -406,7 +410,7 @@ public final class RegionReplica {
 
     private void count(RegionRequest request) {
         load.count(request);
-        context.requests().mark(groupId);
+        context.groups().requests().mark(groupId);
     }
 
     /// See [FollowerReads].
@@ -443,7 +447,7 @@ public final class RegionReplica {
     }
 
     private void markChanged() {
-        context.changes().mark(groupId);
+        context.groups().changes().mark(groupId);
     }
 
     private RegionReply answer(Opened open, RegionCall call, long timeoutNanos) {
@@ -687,7 +691,7 @@ public final class RegionReplica {
                     context.faults()
                             .raised(guard.newestRead(), RegionFaults.Rule.SPLIT_COPIES_NEWEST_READ);
             NodeId leader = open == null ? null : open.group.status().leader();
-            context.births().born(newRegions, newestRead, closed.get(), leader);
+            births.born(newRegions, new ReplicaContext.Origin(newestRead, closed.get(), leader));
         }
 
         /// Whatever a split left of locks in memory would hide the neighbour's stored ones.
@@ -710,7 +714,7 @@ public final class RegionReplica {
         @Override
         public void lost() {
             close();
-            context.births().lost(machine.descriptor().id());
+            births.lost(machine.descriptor().id());
         }
 
         @Override
@@ -747,7 +751,7 @@ public final class RegionReplica {
         @Override
         public void destroyed() {
             close();
-            context.births().destroyed(machine.descriptor().id());
+            births.destroyed(machine.descriptor().id());
         }
 
         @Override

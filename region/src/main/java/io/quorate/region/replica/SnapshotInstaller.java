@@ -8,6 +8,7 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.replica.state.RegionRecords.Applied;
 import io.quorate.region.replica.state.RegionSnapshot;
+import io.quorate.region.replica.state.StoreData;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The old records stay until step 4. After a crash the store therefore opens the region as before, finds the unfinished
 /// installation in the Raft log, and repeats it before anything is read.
-record SnapshotInstaller(
-        RegionMachine.Surroundings store, RegionMachine machine, RegionMachine.Listener listener) {
+record SnapshotInstaller(StoreData store, RegionMachine machine, RegionMachine.Listener listener) {
 
     /// Reserves the keys of a snapshot, or returns why it is refused. The regions of a store never overlap, so the snapshot of a
     /// region that a split made is refused until its parent here has given up those keys.

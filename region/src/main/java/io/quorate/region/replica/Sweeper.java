@@ -82,7 +82,7 @@ final class Sweeper {
             if (stopped.getAsBoolean() || !machine.lifecycle().isActive()) {
                 return;
             }
-            if (!context.installs().tryBeginPage()) {
+            if (!context.data().installs().tryBeginPage()) {
                 env.tasks().sleepNanos(INSTALL_WAIT_NANOS);
                 continue;
             }
@@ -100,7 +100,7 @@ final class Sweeper {
                 from = page.resumeAt();
                 unjudged = page.unjudged();
             } finally {
-                context.installs().endPage();
+                context.data().installs().endPage();
             }
             long restNanos =
                     (isClean ? CLEAN_REST_SHARE : REST_SHARE) * (env.clock().nanos() - began);

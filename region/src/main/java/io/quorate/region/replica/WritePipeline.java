@@ -316,7 +316,7 @@ final class WritePipeline {
             Env env = context.env();
             Latches.Holding place = reserved == null ? latches.enqueue(keys) : reserved;
             while (latches.await(env, place, deadline.leftNanos()) != null) {
-                ProposalBatch batch = new ProposalBatch(context.proposals());
+                ProposalBatch batch = new ProposalBatch(context.groups());
                 Decision decision = decideUnder(place, command, batch);
                 batch.submit();
                 if (!(decision instanceof Decision.Behind behind)) {
