@@ -11,7 +11,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 
 /// Asks a store for its engine's estimate of a range's bytes, locks included. That is cheaper than a region's status, which counts
-/// megabytes of a small range. Needs cluster version 4.
+/// megabytes of a small range.
 public final class SizeEstimates {
     /// The reply of a closed store is negative.
     public static final Service<KeyRange, Long> SERVICE =

@@ -21,7 +21,7 @@ public final class RegionServices {
             new Service<>(
                     "region", RegionCallCodec.around(RegionCodecs.REQUEST), RegionCodecs.REPLY);
 
-    /// Requests to several regions of the asked store, and their replies in the same order. From cluster version 4.
+    /// Requests to several regions of the asked store, and their replies in the same order.
     public static final Service<List<RegionCall>, List<RegionReply>> BATCH =
             new Service<>("region-batch", framed(REGION.requests()), framed(REGION.replies()));
 
