@@ -22,7 +22,6 @@ import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.catalog.statistics.TermStatistics;
 import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -236,18 +235,6 @@ public record TableDescriptor(
             count--;
         }
         return columns.subList(0, count);
-    }
-
-    /// Those of its columns and indexes, without the default.
-    public List<Collation> collations() {
-        List<Collation> all = new ArrayList<>(0);
-        for (ColumnDescriptor column : columns) {
-            if (column.collation() != null) {
-                all.add(column.collation());
-            }
-        }
-        secondary.forEach(index -> all.addAll(index.collations()));
-        return all;
     }
 
     @Override

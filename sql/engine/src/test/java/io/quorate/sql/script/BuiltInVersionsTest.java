@@ -150,35 +150,6 @@ public final class BuiltInVersionsTest {
         }
     }
 
-    @Test
-    void newerSyntaxIsStoredOnlyFromItsVersionOn() {
-        node.setClusterVersion(4);
-        try (Session session = open()) {
-            Statements.run(session, "CREATE TABLE t (v text)");
-            session.takeNotices();
-            for (String statement :
-                    List.of(
-                            "SELECT json_scalar(v) FROM t",
-                            "SELECT * FROM JSON_TABLE('1', '$' COLUMNS (n FOR ORDINALITY))",
-                            "SELECT * FROM t TABLESAMPLE SYSTEM (1)",
-                            "SELECT int4send(1)",
-                            "DELETE FROM t RETURNING old.v",
-                            "DELETE FROM t RETURNING WITH (OLD AS o) v",
-                            "MERGE INTO t USING t s ON true WHEN NOT MATCHED BY SOURCE THEN DELETE")) {
-                Statements.run(session, statement);
-                assertThat(
-                                Statements.answer(
-                                                session,
-                                                "CREATE PROCEDURE p() BEGIN ATOMIC "
-                                                        + statement
-                                                        + "; END")
-                                        .getFirst())
-                        .as(statement)
-                        .endsWith("needs cluster version 5");
-            }
-        }
-    }
-
     private Map<String, Integer> currentVersions() {
         Map<String, Integer> versions = new TreeMap<>();
         Functions functions = Functions.builtin();

@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A database's version of PostgreSQL applies to revived tables, is restored from a backup, and needs cluster version 5.
+/// A database's version of PostgreSQL applies to revived tables, and is restored from a backup.
 final class PostgresVersionBackupTest {
     private static final String TO_18 = "ALTER DATABASE quorate POSTGRES_VERSION 18";
 
