@@ -22,7 +22,6 @@ import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.catalog.statistics.TermStatistics;
 import io.quorate.sql.catalog.upgrade.ComputedData;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -86,6 +85,9 @@ public record TableDescriptor(
 
     /// A table's row type has the table's oid, and arrays of it that oid plus this.
     public static final long ARRAY_OID_OFFSET = 1L << 29;
+
+    /// The first cluster version that set [#modifiersChecked] in new tables.
+    private static final int MODIFIERS_CHECKED_SINCE = 5;
 
     public TableDescriptor {
         columns = List.copyOf(columns);
@@ -175,7 +177,7 @@ public record TableDescriptor(
         }
         // The upgrade never marks a table with an original key, so its creation did.
         return modifiersChecked && hasOriginalKey()
-                ? Math.max(known, ClusterFeature.CHECKED_MODIFIERS.since())
+                ? Math.max(known, MODIFIERS_CHECKED_SINCE)
                 : known;
     }
 
@@ -233,18 +235,6 @@ public record TableDescriptor(
             count--;
         }
         return columns.subList(0, count);
-    }
-
-    /// Those of its columns and indexes, without the default.
-    public List<Collation> collations() {
-        List<Collation> all = new ArrayList<>(0);
-        for (ColumnDescriptor column : columns) {
-            if (column.collation() != null) {
-                all.add(column.collation());
-            }
-        }
-        secondary.forEach(index -> all.addAll(index.collations()));
-        return all;
     }
 
     @Override
