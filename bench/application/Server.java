@@ -118,12 +118,12 @@ final class Server implements AutoCloseable {
                 .toList();
     }
 
-    /// Tells whether the node with this id leads all regions.
-    boolean isLedBy(int node) throws SQLException {
+    /// Tells whether each region is led in its preferred zone. Node 1 must be in `zone1`, and so on.
+    boolean isLedInPreferredZones() throws SQLException {
         try (Statement statement = control.createStatement();
                 ResultSet regions = statement.executeQuery("SHOW REGIONS")) {
             while (regions.next()) {
-                if (regions.getInt("leader") != node) {
+                if (!("zone" + regions.getInt("leader")).equals(regions.getString("leader_zone"))) {
                     return false;
                 }
             }

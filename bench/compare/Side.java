@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// One of the three clusters of a comparison. Its first node leads all regions and the oracle.
+/// One of the three clusters of a comparison. Its first node leads the oracle, and all tables that name no other zone.
 final class Side {
     enum Counter {
         RAFT_ENTRIES("Raft entries", "quorate_raftstore_proposals_total"),
@@ -61,7 +61,7 @@ final class Side {
     }
 
     boolean isPlaced() throws SQLException {
-        return server.isLedBy(1);
+        return server.isLedInPreferredZones();
     }
 
     void awaitPlacement() throws SQLException, InterruptedException {
@@ -69,7 +69,7 @@ final class Side {
         while (!isPlaced()) {
             if (System.nanoTime() - start > PLACEMENT_TIMEOUT.toNanos()) {
                 throw new IllegalStateException(
-                        "the leaders of the " + name + " do not move to its first node");
+                        "the leaders of the " + name + " do not move to their zones");
             }
             Thread.sleep(200);
         }

@@ -40,7 +40,7 @@ interface Task {
 
     WorkRunner.Answers answers(Side side);
 
-    /// Returns the workloads with these names or in these groups, or all if there are no names.
+    /// Returns the workloads with these names or in these groups, or all but the group `spread` if there are no names.
     static List<Task> select(List<String> names, Executor threads) throws IOException {
         List<Task> all = new ArrayList<>();
         for (WorkKind kind : WorkKind.read(Path.of("bench/compare/short"), List.of(), 1)) {
@@ -54,6 +54,12 @@ interface Task {
         for (WorkKind kind : WorkKind.read(Path.of("bench/application/work"), List.of(), 5)) {
             all.add(new OfFile(kind, "work", Math.ceilDiv(kind.repeats(), 5), threads));
         }
+        if (names.isEmpty()) {
+            return all;
+        }
+        for (WorkKind kind : WorkKind.read(Path.of("bench/compare/spread"), List.of(), 1)) {
+            all.add(new OfFile(kind, "spread", kind.repeats(), threads));
+        }
         List<String> known =
                 all.stream()
                         .flatMap(task -> Stream.of(task.group(), task.name()))
@@ -65,10 +71,7 @@ interface Task {
             }
         }
         return all.stream()
-                .filter(task ->
-                        names.isEmpty()
-                                || names.contains(task.name())
-                                || names.contains(task.group()))
+                .filter(task -> names.contains(task.name()) || names.contains(task.group()))
                 .toList();
     }
 
