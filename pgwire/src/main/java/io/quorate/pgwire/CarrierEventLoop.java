@@ -8,8 +8,9 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
+import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoRegistration;
-import io.netty.channel.nio.NioIoHandle;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.AbstractScheduledEventExecutor;
 import io.netty.util.concurrent.DefaultPromise;
 import io.netty.util.concurrent.Future;
@@ -34,7 +35,7 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
     private static final long IDLE_NANOS = 1_000_000_000L;
 
     private final Shard shard;
-    private final SocketSelector selector = new SocketSelector();
+    private final IoHandler handler;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Promise<Boolean> terminated =
             new DefaultPromise<>(ImmediateEventExecutor.INSTANCE) {
@@ -50,6 +51,7 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
 
     CarrierEventLoop(Shard shard) {
         this.shard = shard;
+        handler = NioIoHandler.newFactory().newHandler(this);
     }
 
     boolean isDedicated() {
@@ -68,7 +70,7 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
                 destroy();
                 return false;
             }
-            selector.select(() -> waitNanos(mayBlock));
+            handler.run(new Wait(mayBlock));
             for (Runnable due = pollScheduledTask(); due != null; due = pollScheduledTask()) {
                 tasks.add(due);
             }
@@ -77,14 +79,6 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
         } finally {
             owner = null;
         }
-    }
-
-    private long waitNanos(BooleanSupplier mayBlock) {
-        if (!mayBlock.getAsBoolean() || hasTasks()) {
-            return 0;
-        }
-        long next = nextScheduledTaskNano();
-        return next < 0 ? IDLE_NANOS : next;
     }
 
     private void runTasks() {
@@ -98,12 +92,12 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
     }
 
     private void destroy() {
-        selector.closeChannels();
+        handler.prepareToDestroy();
         runAllTasks();
         cancelScheduledTasks();
         isClosed = true;
         runAllTasks();
-        selector.close();
+        handler.destroy();
         terminated.trySuccess(true);
     }
 
@@ -115,7 +109,7 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
 
     @Override
     public void wakeUp() {
-        selector.wakeUp();
+        handler.wakeup();
     }
 
     @Override
@@ -185,7 +179,7 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
         Runnable task =
                 () -> {
                     try {
-                        registered.trySuccess(selector.register((NioIoHandle) handle));
+                        registered.trySuccess(handler.register(handle));
                     } catch (Exception failure) {
                         registered.tryFailure(failure);
                     }
@@ -200,12 +194,12 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
 
     @Override
     public boolean isCompatible(Class<? extends IoHandle> type) {
-        return NioIoHandle.class.isAssignableFrom(type);
+        return handler.isCompatible(type);
     }
 
     @Override
     public boolean isIoType(Class<? extends IoHandler> type) {
-        return false;
+        return type.equals(handler.getClass());
     }
 
     @Override
@@ -245,5 +239,35 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
     @Override
     public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
         return terminated.await(timeout, unit);
+    }
+
+    /// How long one poll may block.
+    private final class Wait implements IoHandlerContext {
+        private final BooleanSupplier mayBlock;
+
+        Wait(BooleanSupplier mayBlock) {
+            this.mayBlock = mayBlock;
+        }
+
+        /// The delay decides. Netty clears its wake-up flag only on this path, and pays two system calls per poll while
+        /// it is set.
+        @Override
+        public boolean canBlock() {
+            return true;
+        }
+
+        @Override
+        public long delayNanos(long nowNanos) {
+            if (!mayBlock.getAsBoolean() || hasTasks()) {
+                return 0;
+            }
+            long next = nextScheduledTaskNano();
+            return next < 0 ? IDLE_NANOS : next;
+        }
+
+        @Override
+        public long deadlineNanos() {
+            return ticker().nanoTime() + delayNanos(System.nanoTime());
+        }
     }
 }

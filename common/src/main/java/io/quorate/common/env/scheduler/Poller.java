@@ -8,7 +8,7 @@ public interface Poller {
     /// ready or [#wakeUp] is called. Returns false once the loop is closed.
     boolean poll(BooleanSupplier mayBlock);
 
-    /// Ends a blocking poll. For any thread, after it has added a task or made `mayBlock` false.
+    /// Ends the current or the next blocking poll. For any thread.
     void wakeUp();
 
     /// Whether tasks wait for the next poll.
