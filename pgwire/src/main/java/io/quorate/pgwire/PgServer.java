@@ -10,6 +10,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.quorate.common.env.Env;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.pgwire.codec.FrontendDecoder;
+import io.quorate.pgwire.internal.HeapReceiveBuffers;
 import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.internal.LoginThrottle;
