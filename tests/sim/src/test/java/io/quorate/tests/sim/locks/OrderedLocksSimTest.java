@@ -2,10 +2,9 @@ package io.quorate.tests.sim.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.env.NodeId;
+import io.quorate.sim.LinkQuality;
 import io.quorate.sim.SimRandom;
 import io.quorate.testing.Scaled;
-import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
 import java.time.Duration;
@@ -15,18 +14,23 @@ import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Transactions that lock rows in one order get no error, while new rows keep arriving and the
-/// delays between nodes keep changing.
+/// Transactions that lock rows in one order get no error, while new rows keep arriving and
+/// many messages stall.
 @Scaled
 final class OrderedLocksSimTest {
     private static final int CLIENTS = 6;
     private static final int TRANSACTIONS = 8;
 
+    /// A stall can outlast several slices of a wait, so the deadlock detector has outdated edges.
+    private static final LinkQuality STALLING =
+            new LinkQuality(50_000, 500_000, 0, 0, 0.3, Duration.ofMillis(150).toNanos());
+
     @Test
     void noDeadlockIsReported() {
         new SeedRunner(2, 200)
                 .run(seed -> {
-                    try (SimulatedDatabase database = new SimulatedDatabase(seed)) {
+                    // The cluster's own collector may keep versions for less time than one stall.
+                    try (SimulatedDatabase database = new SimulatedDatabase(seed, true)) {
                         run(database, database.world.random("clients"));
                     }
                 });
@@ -43,11 +47,8 @@ final class OrderedLocksSimTest {
         for (int number = 0; number < CLIENTS; number++) {
             clients.add(new Client(database.connect(number), statements(number, random)));
         }
+        database.world.network().quality(STALLING);
         while (!clients.isEmpty()) {
-            NodeId node = Cluster.NODES.get(random.nextInt(Cluster.NODES.size()));
-            Duration delay = Duration.ofMillis(random.nextInt(4) == 0 ? random.nextInt(40) : 0);
-            database.others(node)
-                    .forEach(peer -> database.world.network().delay(node, peer, delay));
             assertThat(
                             database.world.runUntil(
                                     () -> clients.stream().anyMatch(Client::isIdle),
