@@ -550,7 +550,9 @@ final class TransactionLocks {
     /// Returns the keys concerned.
     private SortedSet<ByteSlice> rollBackNoted(Mark mark) {
         SortedSet<ByteSlice> keys = noted.rollbackTo(Math.max(mark.noted(), kept.noted()));
-        keys.stream().filter(key -> noted.get(key) == null).forEach(references::unshare);
+        references.unshare(
+                keys.stream().filter(key -> noted.get(key) == null),
+                services.locker()::reportUnshared);
         return keys;
     }
 

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An edge can be stale while its waiter still waits: one of several holders has let go, or a session has unlocked.
 /// A cycle with such edges counts only after every member has registered again since its last edge appeared.
+/// An edge to a session must also have been observed since, which takes two registrations: that session may
+/// have ended its transaction, and now wait in the next one.
 ///
 /// The only holder of a row can also let go and then wait, after a rollback to a savepoint or in a
 /// statement that runs again. It reports that [release][#noteRelease] first. An edge to that
@@ -103,8 +105,11 @@ final class DeadlockDetector {
     private record Release(long after, long expiresNanos) {}
 
     private record Edge(Wait from, Blocker blocker) {
-        boolean mayBeStale() {
-            return from.blockers.size() > 1 || !(blocker instanceof Blocker.RowHolder);
+        /// Whether the edge counts in a cycle that the registration `closed` completed.
+        boolean isConfirmedSince(long closed) {
+            return blocker instanceof Blocker.RowHolder
+                    ? from.blockers.size() == 1 || from.refreshed >= closed
+                    : from.observedAfter >= closed;
         }
 
         long since() {
@@ -283,7 +288,6 @@ final class DeadlockDetector {
         long closed = closingOf(cycle);
         return !cycle.isEmpty()
                 && cycle.stream().noneMatch(this::mayPrecedeRelease)
-                && cycle.stream()
-                        .allMatch(edge -> !edge.mayBeStale() || edge.from().refreshed >= closed);
+                && cycle.stream().allMatch(edge -> edge.isConfirmedSince(closed));
     }
 }

@@ -150,6 +150,11 @@ public final class PessimisticLocker {
         return table.perhaps().isEmpty();
     }
 
+    /// Tells the deadlock detector that a transaction has released KEY SHARE locks that its node had granted.
+    public void reportUnshared(Timestamp start) {
+        Cancellation.ignore(() -> detector.released(start));
+    }
+
     /// Each batch has its own timeout, since a statement may have locked any number of rows and regions.
     private boolean giveBack(List<ByteSlice> keys, Timestamp start, @Nullable RowLock keep) {
         return calls.batches(keys).stream().allMatch(batch -> giveBackBatch(batch, start, keep));

@@ -13,8 +13,10 @@ import io.quorate.txn.internal.ReferenceTables.Location;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What one transaction holds on reference tables: the KEY SHARE locks that its own node has granted, and the right to write.
@@ -59,9 +61,18 @@ public final class ReferenceAccess {
         return sharer != null && sharer.holds(key);
     }
 
-    public void unshare(ByteSlice key) {
-        if (sharer != null) {
-            sharer.unlock(key);
+    /// Releases the KEY SHARE locks on those of the keys that have one.
+    ///
+    /// @param released told the transaction's start if there were any. Waiters cannot name a transaction without one
+    public void unshare(Stream<ByteSlice> keys, Consumer<Timestamp> released) {
+        if (sharer == null) {
+            return;
+        }
+        List<ByteSlice> held = keys.filter(sharer::holds).toList();
+        held.forEach(sharer::unlock);
+        Timestamp started = start.get();
+        if (!held.isEmpty() && started != null) {
+            released.accept(started);
         }
     }
 

@@ -99,6 +99,8 @@ class DeadlockDetectorTest {
     void sessionsAndTransactionsFormOneGraph() {
         waits(session(20, 2), row(1));
         waits(session(10, 1), new Blocker.Holder(20));
+        assertThat(waits(session(20, 2), row(1))).as("perhaps observed before").isEqualTo(WAIT);
+        waits(session(10, 1), new Blocker.Holder(20));
         assertThat(waits(session(20, 2), row(1)))
                 .isEqualTo(deadlock(session(20, 2), session(10, 1)));
     }
@@ -107,6 +109,7 @@ class DeadlockDetectorTest {
     void withoutTransactionsTheLongestWaiterGivesUp() {
         waits(session(1), new Blocker.Holder(2));
         assertThat(waits(session(2), new Blocker.Holder(1))).isEqualTo(WAIT);
+        assertThat(waits(session(1), new Blocker.Holder(2))).isEqualTo(WAIT);
         assertThat(waits(session(2), new Blocker.Holder(1))).isEqualTo(WAIT);
         assertThat(waits(session(1), new Blocker.Holder(2)))
                 .isEqualTo(deadlock(session(1), session(2)));
@@ -114,11 +117,11 @@ class DeadlockDetectorTest {
 
     @Test
     void aCycleThroughAQueueIsBrokenByOvertaking() {
-        for (int round = 0; round < 2; round++) {
+        for (int round = 0; round < 3; round++) {
             assertThat(waits(session(1, 1), new Blocker.Holder(3))).isEqualTo(WAIT);
             assertThat(waits(session(2, 2), new Blocker.Holder(1))).isEqualTo(WAIT);
             assertThat(waits(session(3, 3), new Blocker.Queued(2)))
-                    .isEqualTo(round == 0 ? WAIT : new Verdict.Overtake());
+                    .isEqualTo(round < 2 ? WAIT : new Verdict.Overtake());
         }
     }
 

@@ -6,13 +6,14 @@ import io.quorate.common.env.NodeId;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A transaction releases a row and goes on. The deadlock detector still has the wait for that row,
+/// A session releases a lock and goes on. The deadlock detector still has the wait for that lock,
 /// because the waiter's messages are slow.
 final class ReleasedLocksTest {
     private static final Duration LONG = Duration.ofSeconds(5);
@@ -76,6 +77,48 @@ final class ReleasedLocksTest {
         assertThat(near.answer()).isEqualTo("3");
     }
 
+    /// A node grants KEY SHARE on a reference table by itself, and releases it without a request.
+    @Test
+    void aReleasedRowOfAReferenceTableCausesNoDeadlock() {
+        near.run("CREATE TABLE kind (id int PRIMARY KEY) WITH (reference)");
+        near.run("CREATE TABLE line (kind int REFERENCES kind); INSERT INTO kind VALUES (1)");
+        for (int turn = 0; turn < 3; turn++) {
+            near.run("TABLE kind");
+            database.world.runFor(Duration.ofMillis(700));
+        }
+        distant.run(lock(5));
+        near.run("BEGIN; " + lock(7) + "; SAVEPOINT s; INSERT INTO line VALUES (1)");
+        await(distant, "DELETE FROM kind RETURNING id");
+
+        delayDistantNode();
+        await(near, "ROLLBACK TO s; " + lock(5));
+
+        assertThat(distant.answer()).isEqualTo("1");
+        distant.run("COMMIT");
+        assertThat(near.answer()).isEqualTo("5");
+    }
+
+    /// Each reader's next transaction queues behind the change, which may then still report the
+    /// reader as a holder. A false cycle would let the change pass the last reader.
+    @Test
+    void aReaderThatReturnsDoesNotMakeASchemaChangePassAnother() {
+        List<Session> readers = Stream.generate(() -> database.connect(leader)).limit(8).toList();
+        readers.forEach(reader -> reader.run("BEGIN; TABLE t"));
+        near.run("BEGIN; TABLE t");
+        await(distant, "TRUNCATE t; COMMIT");
+
+        delayDistantNode(Duration.ofMillis(80));
+        for (Session reader : readers) {
+            reader.send("COMMIT; BEGIN; SELECT count(*) FROM t");
+            database.world.runFor(Duration.ofMillis(100));
+        }
+
+        assertThat(distant.endsWithin(LONG)).isFalse();
+        assertThat(near.ask("INSERT INTO t VALUES (1); COMMIT")).isEmpty();
+        assertThat(distant.answer()).isEmpty();
+        assertThat(readers).extracting(Session::answer).containsOnly("0");
+    }
+
     @Test
     void aDeadlockAfterAReleaseIsFound() {
         distant.run(lock(5));
@@ -88,8 +131,11 @@ final class ReleasedLocksTest {
     }
 
     private void delayDistantNode() {
-        database.others(far)
-                .forEach(node -> database.world.network().delay(far, node, Duration.ofMillis(150)));
+        delayDistantNode(Duration.ofMillis(150));
+    }
+
+    private void delayDistantNode(Duration eachWay) {
+        database.others(far).forEach(node -> database.world.network().delay(far, node, eachWay));
     }
 
     private static void await(Session session, String statements) {
