@@ -1,6 +1,5 @@
 package io.quorate.sql;
 
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -17,87 +16,69 @@ import io.quorate.region.api.RowPrograms;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.activity.ClusterSessions;
-import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.BackupService;
-import io.quorate.sql.api.BackupWire;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.SqlEngine;
-import io.quorate.sql.backup.BackupAccess;
-import io.quorate.sql.backup.BackupSession;
 import io.quorate.sql.backup.Backups;
 import io.quorate.sql.backup.HistoryRetention;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.RoleDescriptor;
-import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.legacy.BackgroundUpgrade;
 import io.quorate.sql.ddl.legacy.ComputedDataUpgrade;
 import io.quorate.sql.ddl.legacy.UpgradeSessions;
-import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.online.JobResumer;
-import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.region.PlacementCache;
 import io.quorate.sql.ddl.region.TableBoundaries;
 import io.quorate.sql.ddl.region.TableGroups;
-import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.DeadStorages;
 import io.quorate.sql.ddl.schema.ReferenceCatalog;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TemporaryRows;
+import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.ddl.vector.VectorIndexJobs;
 import io.quorate.sql.exec.RowClosures;
 import io.quorate.sql.exec.spill.NodeMemory;
+import io.quorate.sql.feed.output.ChangeFeed;
 import io.quorate.sql.feed.slot.SlotKeeper;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.history.HistoryRecorder;
 import io.quorate.sql.internal.LoginLog;
 import io.quorate.sql.internal.NodeHistory;
-import io.quorate.sql.internal.ProcessIds;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.internal.trace.TransactionTrace;
+import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.lock.ReferenceTableLocks;
 import io.quorate.sql.monitor.ClusterEvents;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.session.Delegates;
 import io.quorate.sql.session.SqlSession;
-import io.quorate.sql.session.SubscriberSession;
 import io.quorate.sql.session.audit.LoginAudit;
-import io.quorate.sql.session.forward.ForwardingNode;
 import io.quorate.sql.session.service.CatalogUpgrade;
-import io.quorate.sql.session.service.DatabaseAccess;
 import io.quorate.sql.session.service.Logins;
 import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.service.UtilityServices;
 import io.quorate.sql.session.setting.ClusterSettings;
-import io.quorate.sql.session.setting.LogSettings;
-import io.quorate.sql.session.state.SessionLogin;
-import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.subscription.Subscriptions;
-import io.quorate.sql.system.RelationSizes;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.TransactionManager;
-import io.quorate.txn.api.WaitGraph;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
-/// The SQL engine of a node.
+/// The SQL engine of a node. It assembles, starts and stops its parts, and hands each call to the
+/// part that answers it.
 public final class QuorateSql
         implements SqlEngine, LoginLog.Source, TransactionTrace.Source, AutoCloseable {
     /// The database that a cluster begins with.
@@ -105,33 +86,22 @@ public final class QuorateSql
 
     public static final String SUPERUSER = RoleDirectory.SUPERUSER_NAME;
 
-    /// For a session without a client, whatever the defaults of its role and database.
-    private static final Map<String, String> NO_TIMEOUT = Map.of("lock_timeout", "0");
-
-    /// For the schema change of a restore. Writers queue behind its locks, so it gives up soon and is tried again.
-    private static final Map<String, String> RESTORING =
-            Map.of(
-                    "lock_timeout", "10s",
-                    "client_min_messages", "notice",
-                    "default_transaction_isolation", "read committed",
-                    "default_transaction_read_only", "off",
-                    "read_consistency", "leader");
-
     private final Env env;
     private final ClusterMeta meta;
+    private final ClientLimits limits;
     private final SchemaManager schemas;
     private final Services services;
-    private final Delegates delegates;
-    private final ForwardingNode forwarding;
-    private final Components components = new Components();
-    private final CatalogUpgrade upgrade = new CatalogUpgrade();
-    private final PlacementCache placements = new PlacementCache();
-    private final ConnectionSlots slots;
-    private final Backups backups;
-    private final Logins logins;
+    private final UtilityServices utilities;
     private final ClusterEvents events;
-    private final AtomicInteger sessionsOpened = new AtomicInteger();
-    private final Map<Integer, SqlSession> sessions = new ConcurrentHashMap<>();
+    private final SessionRegistry registry;
+    private final Delegates delegates;
+    private final Logins logins;
+    private final SessionFactory sessions;
+    private final BackgroundSessions background;
+    private final Backups backups;
+    private final ClientAdmission admission;
+    private final Components components = new Components();
+    private final PlacementCache placements = new PlacementCache();
     private volatile Publisher.Connector publishers =
             (_, _, _) -> {
                 throw new QuorateException(
@@ -219,88 +189,71 @@ public final class QuorateSql
             ClientLimits limits) {
         this.env = env;
         this.meta = meta;
+        this.limits = limits;
         NodeTransactions transactions = new NodeTransactions(manager);
         ServiceFactory factory =
                 new ServiceFactory(env, transactions, oracle, meta, regions, memory, processors);
-        LogSettings logSettings = new LogSettings(this::currentCatalog);
         events = new ClusterEvents(env, meta::nodes);
-        services =
+        registry = new SessionRegistry(env);
+        ServiceFactory.Built built =
                 factory.create(
                         planner,
                         limits,
-                        logSettings,
                         this::currentCatalog,
                         events,
-                        new ClusterSessions(env, meta::nodes, new OwnSessions()),
-                        this::freeProcessId,
+                        registry,
                         (target, name, replicates) -> publishers.connect(target, name, replicates));
+        services = built.services();
+        utilities = built.utilities();
         schemas = services.schemas();
-        slots = new ConnectionSlots(limits);
+        ClusterSessions everywhere = services.coordination().sessions();
+        ConnectionSlots slots = new ConnectionSlots(limits);
         logins = new Logins(env, schemas);
-        delegates = new Delegates(services, this::freeProcessId);
-        forwarding = delegates.gateway();
-        backups = factory.backups(services, this::changeSchema);
-        components.onStop(services.plans().budget()::close);
+        delegates = new Delegates(services, registry::freeProcessId);
+        sessions =
+                new SessionFactory(
+                        services,
+                        utilities,
+                        delegates.gateway(),
+                        registry,
+                        slots,
+                        new CatalogUpgrade(),
+                        logins);
+        background = new BackgroundSessions(schemas, regions, everywhere, sessions);
+        backups = factory.backups(schemas, everywhere, jobs(), background);
+        admission =
+                new ClientAdmission(
+                        schemas, logins, backups, everywhere, registry, slots, sessions);
+        components.onStop(services.planning().plans().budget()::close);
         components.onStop(memory.vectorCache()::close);
-        components.onStop(services.notifications()::stop);
+        components.onStop(services.coordination().notifications()::stop);
         components.onStop(
                 transactions.copyReferenceTables(
                         new ReferenceCatalog(schemas),
-                        new ReferenceTableLocks(services.locks(), this::freeProcessId)));
-        registerCallbacks(transactions, logSettings);
-        registerGauges(memory, limits);
+                        new ReferenceTableLocks(
+                                services.coordination().locks(), registry::freeProcessId)));
+        registerCallbacks(transactions);
+        registerGauges(memory);
     }
 
     /// Other threads may call these at once, so they are registered when all fields are set.
-    private void registerCallbacks(NodeTransactions transactions, LogSettings logSettings) {
-        schemas.onNewCatalog(logSettings::refresh);
-        transactions.setAgeLimit(
-                () -> ClusterSettings.transactionAgeSecondsMax(schemas.leases().current()));
-        transactions.waitGraph().reportVictims(this::countDeadlock);
+    private void registerCallbacks(NodeTransactions transactions) {
+        schemas.onNewCatalog(utilities.logSettings()::refresh);
+        transactions.setAgeLimit(() -> ClusterSettings.transactionAgeSecondsMax(currentCatalog()));
+        transactions
+                .waitGraph()
+                .reportVictims(victim -> registry.ifOpen(victim.session(), this::countDeadlock));
     }
 
-    private void registerGauges(NodeMemory memory, ClientLimits limits) {
+    private void countDeadlock(SqlSession victim) {
+        services.usage().countDeadlock(victim.activity().database());
+    }
+
+    private void registerGauges(NodeMemory memory) {
         env.metrics().gauge("quorate_sql_query_memory_bytes", memory::heldBytes);
         env.metrics().gauge("quorate_sql_client_memory_bytes", limits.heap().clients()::heldBytes);
         env.metrics().gauge("quorate_sql_total_memory_bytes", limits.heap().total()::heldBytes);
-        env.metrics().gauge("quorate_sql_sessions_open", sessions::size);
-    }
-
-    private void countDeadlock(WaitGraph.Waiter victim) {
-        SqlSession session = sessions.get(victim.session());
-        if (session != null) {
-            services.usage().countDeadlock(session.activity().database());
-        }
-    }
-
-    private final class OwnSessions implements ClusterSessions.Own {
-        @Override
-        public List<SessionActivity> all() {
-            return sessions.values().stream().map(SqlSession::activity).toList();
-        }
-
-        @Override
-        public boolean cancel(int processId) {
-            return tell(processId, SqlSession::cancel);
-        }
-
-        @Override
-        public boolean cancelWithKey(int processId, int key) {
-            return tell(processId, session -> session.cancel(key));
-        }
-
-        @Override
-        public boolean end(int processId) {
-            return tell(processId, SqlSession::disconnect);
-        }
-
-        private boolean tell(int processId, Consumer<SqlSession> message) {
-            SqlSession session = sessions.get(processId);
-            if (session != null) {
-                message.accept(session);
-            }
-            return session != null;
-        }
+        env.metrics().gauge("quorate_sql_sessions_open", registry.byProcessId()::size);
     }
 
     @Nullable Catalog currentCatalog() {
@@ -312,41 +265,41 @@ public final class QuorateSql
         return ComputedDataUpgrade.problemsIn(currentCatalog());
     }
 
-    Services services() {
-        return services;
+    UtilityServices utilities() {
+        return utilities;
     }
 
     /// The setting `replica_copy_rate`.
     public long replicaCopyBytesPerSecond() {
-        return ClusterSettings.replicaCopyBytesPerSecond(schemas.leases().current());
+        return ClusterSettings.replicaCopyBytesPerSecond(currentCatalog());
     }
 
     /// What the tables ask of placement; null until this node has loaded a schema.
     public @Nullable ReplicaPolicy replicaPolicy() {
-        Catalog catalog = schemas.leases().current();
+        Catalog catalog = currentCatalog();
         return catalog == null ? null : placements.replicasOf(catalog);
     }
 
     /// Which keys stay together, and where they are led; null until this node has loaded a schema. The same instance
     /// while the rules are the same. Its type is internal, so any release may change it.
     public @Nullable PlacementRules placementRules() {
-        Catalog catalog = schemas.leases().current();
+        Catalog catalog = currentCatalog();
         return catalog == null ? null : placements.rulesOf(catalog);
     }
 
     /// Which regions may merge, as far as the tables are concerned.
     public MergePolicy mergePolicy() {
-        return new TableBoundaries(() -> schemas.leases().current(), placements);
+        return new TableBoundaries(this::currentCatalog, placements);
     }
 
     /// Which keys automatic splits are to keep in one region.
     public KeyGroups keyGroups() {
-        return new TableGroups(() -> schemas.leases().current());
+        return new TableGroups(this::currentCatalog);
     }
 
     /// Whether an unfinished restore keeps SQL clients out, as far as this node knows. Asks no other node.
     public boolean isClosedForRestore() {
-        Catalog catalog = schemas.leases().current();
+        Catalog catalog = currentCatalog();
         return catalog != null && Backups.isClosed(catalog);
     }
 
@@ -362,28 +315,16 @@ public final class QuorateSql
 
     /// Knows which rows belong to no table any more. Once per engine.
     public Graveyard graveyard() {
+        TemporaryRows temporary =
+                new TemporaryRows(env, meta::currentNodes, registry::temporaryRows);
         Graveyard rows =
-                services.notifications()
-                        .withExpired(
-                                new DeadStorages(
-                                        schemas,
-                                        new TemporaryRows(
-                                                env, meta::currentNodes, this::temporaryRows)));
-        return new HistoryRetention(
-                backups.guard(
-                        new SlotKeeper(
-                                rows,
-                                schemas,
-                                services.slots(),
-                                services.changeLog(),
-                                ClusterClock.of(meta))),
-                schemas);
-    }
-
-    private List<ByteSlice> temporaryRows() {
-        return sessions.values().stream()
-                .flatMap(session -> session.temporaryRows().stream())
-                .toList();
+                services.coordination()
+                        .notifications()
+                        .withExpired(new DeadStorages(schemas, temporary));
+        ChangeFeed feed = services.feed();
+        SlotKeeper kept =
+                new SlotKeeper(rows, schemas, feed.slots(), feed.log(), ClusterClock.of(meta));
+        return new HistoryRetention(backups.guard(kept), schemas);
     }
 
     /// What the regions of a node run for the SQL engines of the cluster.
@@ -398,7 +339,7 @@ public final class QuorateSql
 
     @Override
     public ClientLimits limits() {
-        return services.limits();
+        return limits;
     }
 
     /// Whether the user is a superuser or has the privileges of `pg_monitor`, by the catalog that this node has.
@@ -410,7 +351,7 @@ public final class QuorateSql
 
     /// For Quorate's own modules. Its type is internal, so any release may change it.
     public Jobs jobs() {
-        return services.jobs();
+        return utilities.tools().jobs();
     }
 
     /// Names the missing nodes, slow disks and broken links in a 57P03.
@@ -429,23 +370,23 @@ public final class QuorateSql
 
     /// Logs the statements of sessions that take at least this long; -1 for none. The cluster's `log_min_duration_statement` overrides it.
     public void logStatementsSlowerThan(long millis) {
-        services.logSettings().setOwnSlowMillis(millis);
+        utilities.logSettings().setOwnSlowMillis(millis);
     }
 
     /// Gives later sessions the value of `listen_addresses`, `log_timezone`, `ssl_cert_file` or `ssl_key_file`.
     public void reportSetting(String name, String value) {
-        services.nodeSettings().set(name, value);
+        services.settings().set(name, value);
     }
 
     /// Tells the listener each new value of `log_min_messages`, or null after a RESET. It must not block.
     public void onLogLevel(Consumer<@Nullable Level> listener) {
-        services.logSettings().onLevel(listener);
+        utilities.logSettings().onLevel(listener);
     }
 
     /// For Quorate's own modules. Its type is internal, so any release may change it.
     @Override
     public LoginLog loginLog() {
-        return new LoginAudit(services.logSettings(), schemas::catalog);
+        return new LoginAudit(utilities.logSettings(), schemas::catalog);
     }
 
     /// For Quorate's own modules, as [#loginLog].
@@ -457,22 +398,23 @@ public final class QuorateSql
     /// Deletes what queries of an earlier process left, and starts the engine's components. [#close] stops them in the reverse
     /// order, also after a failure here.
     public void start() {
-        services.files().clear();
-        services.stages().start();
-        services.builds().start();
-        components.start(services.locks()::start, services.locks()::stop);
+        ClusterLocks locks = services.coordination().locks();
+        StatisticsKeeper statistics = utilities.statistics();
+        services.execution().files().clear();
+        services.execution().stages().start();
+        utilities.tools().builds().start();
+        components.start(locks::start, locks::stop);
         components.start(schemas::start, schemas::stop);
         components.start(services.sequences()::start, services.sequences()::stop);
         components.start(jobs()::start, jobs()::stop);
         components.start(services.usage()::start, services.usage()::stop);
-        components.start(services.statistics()::start, services.statistics()::stop);
+        components.start(statistics::start, statistics::stop);
         components.start(delegates::start, delegates::close);
-        UpgradeSessions upgrading =
-                new UpgradeSessions(env, services.locks(), jobs(), new UpgradeEngine());
-        jobs().schedule(new BackgroundUpgrade(schemas, services.statistics(), upgrading));
+        UpgradeSessions upgrading = new UpgradeSessions(env, locks, jobs(), background);
+        jobs().schedule(new BackgroundUpgrade(schemas, statistics, upgrading));
         jobs().schedule(new ComputedDataUpgrade(schemas, upgrading));
-        jobs().schedule(new JobResumer(schemas, this::resumeIndexJobs));
-        jobs().schedule(new VectorIndexJobs(schemas, services.locks()::isHost));
+        jobs().schedule(new JobResumer(schemas, background::resumeIndexJobs));
+        jobs().schedule(new VectorIndexJobs(schemas, locks::isHost));
     }
 
     /// Records this node's history until the result is closed. For Quorate's own modules: its type is internal, so any release may change it.
@@ -486,18 +428,10 @@ public final class QuorateSql
     /// Runs subscriptions from now on. For Quorate's own modules: its type is internal, so any release may change it.
     public void startSubscriptions(Publisher.Connector connector) {
         publishers = connector;
-        jobs().schedule(new Subscriptions(services, this::newSubscriberSession));
-    }
-
-    /// It is listed, but takes no client's connection slot.
-    private SubscriberSession newSubscriberSession(
-            RoleDescriptor role, long database, Client client) {
-        upgradeCatalog();
-        return new SubscriberSession(
-                services,
-                forwarding,
-                new SessionLogin(schemas, role, database, freeProcessId(), client),
-                sessions);
+        Subscriptions.Context context =
+                new Subscriptions.Context(
+                        env, services.transactions(), schemas, connector, sessions::openSubscriber);
+        jobs().schedule(new Subscriptions(context, jobs()));
     }
 
     /// Gives the first superuser a password before anybody logs in on this node.
@@ -512,8 +446,8 @@ public final class QuorateSql
     public void prepareLogins() {
         schemas.refresh();
         logins.storeInitialPassword();
-        upgradeCatalog();
-        env.tasks().startLoop("load-optimizer", services.planner()::load);
+        sessions.upgradeCatalog();
+        env.tasks().startLoop("load-optimizer", services.planning().planner()::load);
     }
 
     /// False while anybody can log in as the first superuser.
@@ -528,164 +462,18 @@ public final class QuorateSql
 
     @Override
     public Session open(String user, String database, Map<String, String> settings, Client client) {
-        RoleDescriptor role = logins.loginRole(user);
-        if (settings.containsKey(BackupWire.SETTING)) {
-            return newBackupSession(role);
-        }
-        backups.requireOpen(schemas.catalog());
-        DatabaseDescriptor target = DatabaseAccess.find(schemas, database);
-        logins.admit(role, target, services.sessions());
-        DatabaseAccess.requireRoom(target, schemas.catalog(), user, services.sessions());
-        upgradeCatalog();
-        return newSession(role, target.oid(), settings, client);
+        return admission.open(user, database, settings, client);
     }
 
     /// As [#open], but also admits the first superuser while a restore keeps SQL clients out. The session must be short and write nothing.
     public Session openForMonitoring(
             String user, String database, Map<String, String> settings, Client client) {
-        RoleDescriptor role = logins.loginRole(user);
-        return role.oid() == RoleDirectory.SUPERUSER && Backups.isClosed(schemas.catalog())
-                ? newSession(role, DatabaseDescriptor.FIRST_OID, settings, client)
-                : open(user, database, settings, client);
-    }
-
-    private void upgradeCatalog() {
-        upgrade.runOnce(
-                schemas,
-                () ->
-                        newSession(
-                                logins.loginRole(SUPERUSER),
-                                DatabaseDescriptor.FIRST_OID,
-                                Map.of(),
-                                Client.LOCAL));
-    }
-
-    private void resumeIndexJobs(long database, long table) {
-        try (SqlSession session =
-                newSession(
-                        RoleDirectory.superuser(schemas.catalog().schema(database)),
-                        database,
-                        NO_TIMEOUT,
-                        Client.LOCAL)) {
-            session.runSteps(
-                    "resuming index changes on relation " + table,
-                    steps -> new ConcurrentIndexes(schemas, steps).resume(table));
-        }
-    }
-
-    private List<Session.Notice> changeSchema(
-            ToLongFunction<Catalog> database, boolean commits, Consumer<DdlSession> change) {
-        Catalog catalog = schemas.reload();
-        long oid = database.applyAsLong(catalog);
-        try (SqlSession session =
-                newSession(
-                        RoleDirectory.superuser(catalog.schema(oid)),
-                        oid,
-                        RESTORING,
-                        Client.LOCAL)) {
-            return session.changeSchema("quorate restore", commits, change);
-        }
-    }
-
-    /// These sessions are not listed, so they take no client's connection slot and do not keep their database in use.
-    private final class UpgradeEngine implements UpgradeSessions.Engine {
-        @Override
-        public long oldestTransactionMicros(long database) {
-            long now = new SessionClock(env.clock()).nowMicros();
-            return services.sessions().in(database).stream()
-                    .filter(session -> session.transactionMicros() != 0)
-                    .mapToLong(session -> now - session.transactionMicros())
-                    .max()
-                    .orElse(0);
-        }
-
-        @Override
-        public @Nullable Long bytesOf(TableDescriptor table, Schema schema) {
-            Principal reader = Principal.of(schema, RoleDirectory.superuser(schema).oid());
-            return new RelationSizes(services.regions(), schema, reader).ofTable(table, true, true);
-        }
-
-        @Override
-        public void changeSchema(
-                RoleDescriptor role,
-                long database,
-                Consumer<Session> opened,
-                Consumer<DdlSession> change) {
-            try (SqlSession session = open(role, database, "1s")) {
-                opened.accept(session);
-                session.changeSchema("upgrading a table", true, change);
-            }
-        }
-
-        @Override
-        public void runSteps(
-                RoleDescriptor role,
-                long database,
-                Consumer<Session> opened,
-                Consumer<JobSession> steps) {
-            try (SqlSession session = open(role, database, "1min")) {
-                opened.accept(session);
-                session.runSteps("upgrading a table", steps);
-            }
-        }
-
-        private SqlSession open(RoleDescriptor role, long database, String lockTimeout) {
-            upgradeCatalog();
-            Map<String, String> settings = new TreeMap<>(RESTORING);
-            settings.put("lock_timeout", lockTimeout);
-            settings.put("statement_timeout", "0");
-            SessionLogin login =
-                    new SessionLogin(schemas, role, database, freeProcessId(), Client.LOCAL);
-            SqlSession session = new SqlSession(services, forwarding, login, settings, () -> {});
-            session.yieldInDeadlocks();
-            return session;
-        }
-    }
-
-    private Session newBackupSession(RoleDescriptor user) {
-        Runnable authorize = () -> BackupAccess.requireSuperuser(schemas, user);
-        authorize.run();
-        slots.acquire(true);
-        return new BackupSession(
-                env, freeProcessId(), backups.forRole(user.oid()), authorize, slots::release);
-    }
-
-    /// The numbers of a node wrap around, and a session may outlast that.
-    private int freeProcessId() {
-        int processId;
-        do {
-            processId = ProcessIds.of(env.node(), sessionsOpened.incrementAndGet());
-        } while (sessions.containsKey(processId));
-        return processId;
-    }
-
-    private SqlSession newSession(
-            RoleDescriptor user, long database, Map<String, String> settings, Client client) {
-        int processId = freeProcessId();
-        slots.acquire(user.attributes().contains(RoleDescriptor.Attribute.SUPERUSER));
-        try {
-            SqlSession session =
-                    new SqlSession(
-                            services,
-                            forwarding,
-                            new SessionLogin(schemas, user, database, processId, client),
-                            settings,
-                            () -> {
-                                if (sessions.remove(processId) != null) {
-                                    slots.release();
-                                }
-                            });
-            sessions.put(processId, session);
-            return session;
-        } catch (RuntimeException | Error refused) {
-            slots.release();
-            throw refused;
-        }
+        return admission.openForMonitoring(user, database, settings, client);
     }
 
     @Override
     public void forwardCancel(int processId, int key) {
-        services.sessions().cancelWithKey(processId, key);
+        services.coordination().sessions().cancelWithKey(processId, key);
     }
 
     /// Stops keeping the lease; open sessions end with their connections.

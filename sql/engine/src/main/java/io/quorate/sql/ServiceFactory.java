@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
+import io.quorate.sql.ddl.restore.History;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.statistics.ClusterUsage;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
@@ -23,6 +24,7 @@ import io.quorate.sql.exec.distributed.ClusterStages;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.feed.log.ChangeLog;
+import io.quorate.sql.feed.output.ChangeFeed;
 import io.quorate.sql.feed.slot.SlotPositions;
 import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.function.resolve.Functions;
@@ -37,28 +39,33 @@ import io.quorate.sql.notify.NotificationHub;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.plancache.PlanCache;
+import io.quorate.sql.session.service.ClusterFunctions;
 import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.service.Services.Coordination;
+import io.quorate.sql.session.service.Services.Execution;
+import io.quorate.sql.session.service.Services.Planning;
+import io.quorate.sql.session.service.UtilityServices;
+import io.quorate.sql.session.service.UtilityServices.SchemaTools;
 import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.setting.NodeSettings;
-import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.system.ColocationGroupsView;
-import io.quorate.sql.system.EventsView;
 import io.quorate.sql.system.JobsView;
 import io.quorate.sql.system.LinksView;
-import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.system.SystemCatalog;
 import io.quorate.sql.system.TableRegionsView;
 import io.quorate.sql.system.TableSizesView;
 import io.quorate.sql.system.replication.SlotViews;
 import io.quorate.sql.system.replication.SubscriptionViews;
+import io.quorate.sql.system.trace.EventsView;
 import io.quorate.sql.system.trace.SlowStatementViews;
+import io.quorate.sql.system.trace.StatementsView;
 import io.quorate.sql.system.trace.TraceViews;
 import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -76,19 +83,20 @@ record ServiceFactory(
         int processors) {
     private static final Functions FUNCTIONS = Functions.builtin();
 
-    /// @param processIds gives an unused process id, under which background work takes locks
-    Services create(
+    record Built(Services services, UtilityServices utilities) {}
+
+    Built create(
             Planner planner,
             ClientLimits limits,
-            LogSettings logSettings,
             Supplier<@Nullable Catalog> catalog,
             ClusterEvents events,
-            ClusterSessions sessions,
-            IntSupplier processIds,
+            SessionRegistry registry,
             Publisher.Connector publishers) {
+        LogSettings logSettings = new LogSettings(catalog);
+        ClusterSessions sessions = new ClusterSessions(env, meta::nodes, registry);
         ClusterLocks locks = new ClusterLocks(env, meta, oracle, transactions.waitGraph());
         Supplier<SessionLocks> backgroundLocks =
-                () -> locks.open(processIds.getAsInt(), () -> 0, () -> {});
+                () -> locks.open(registry.freeProcessId(), () -> 0, () -> {});
         Jobs jobs = new Jobs(env, regions, processors, transactions, meta::nodes, backgroundLocks);
 
         // Every catalog includes the system views, so what they show is built before the schemas.
@@ -106,51 +114,77 @@ record ServiceFactory(
         Sequences sequences = new Sequences(env, transactions);
         Binder binder = new Binder(FUNCTIONS);
         ClusterUsage usage = new ClusterUsage(schemas, transactions, meta::nodes, locks::isHost);
-        return new Services(
-                env,
-                transactions,
-                meta,
-                schemas,
-                ddl,
-                new DdlStatements(ddl, schemas, meta, sessions, sequences),
-                sequences,
-                new LargeObjectIds(meta::allocateIds),
-                statistics(jobs, usage, locks, schemas, binder),
-                usage,
-                binder,
-                planner,
-                new PlanCache(limits.heap()),
-                system.functions(),
-                memory,
-                limits,
-                files,
-                stages(files),
-                jobs,
-                builds(jobs, schemas, files),
-                sessions,
-                locks,
-                new NotificationHub(env, transactions, oracle, meta::nodes),
-                changeLog,
-                slots,
-                publishers,
-                monitor,
-                logSettings,
-                new NodeSettings(),
-                regions,
-                new SessionClock(env.clock()).nowMicros());
+        DdlStatements ddlStatements = new DdlStatements(ddl, schemas, meta, sessions, sequences);
+        StatisticsKeeper statistics = statistics(jobs, usage, locks, schemas, binder);
+        Planning planning = new Planning(binder, planner, new PlanCache(limits.heap()));
+        ClusterStages stages =
+                new ClusterStages(
+                        env, transactions, regions, meta, FUNCTIONS, memory, files, processors);
+        Builds builds =
+                new Builds(
+                        env,
+                        jobs,
+                        transactions,
+                        schemas::newTimestamp,
+                        regions,
+                        FUNCTIONS,
+                        memory,
+                        files,
+                        processors);
+        SchemaTools tools = new SchemaTools(binder, planner, system, sequences, jobs, builds);
+        NotificationHub notifications = new NotificationHub(env, transactions, oracle, meta::nodes);
+        long now = DateTimes.fromWallMillis(env.clock().wallMillis());
+        ClusterFunctions cluster =
+                new ClusterFunctions(
+                        env, meta, regions, transactions, locks, changeLog, monitor, files, now);
+        ChangeFeed feed =
+                new ChangeFeed(
+                        changeLog, slots, transactions, schemas, binder, planner, memory, files);
+        return new Built(
+                new Services(
+                        env,
+                        transactions,
+                        meta,
+                        regions,
+                        schemas,
+                        system,
+                        cluster,
+                        planning,
+                        new Execution(memory, files, stages),
+                        new Coordination(sessions, locks, notifications),
+                        feed,
+                        sequences,
+                        new LargeObjectIds(meta::allocateIds),
+                        usage,
+                        monitor,
+                        new NodeSettings(limits, logSettings)),
+                new UtilityServices(
+                        env,
+                        meta,
+                        regions,
+                        schemas,
+                        new History(transactions, regions, schemas, meta),
+                        ddl,
+                        ddlStatements,
+                        tools,
+                        statistics,
+                        publishers,
+                        logSettings));
     }
 
-    Backups backups(Services services, SchemaSessions schemaSessions) {
+    Backups backups(
+            SchemaManager schemas, ClusterSessions sessions, Jobs jobs, SchemaSessions changes) {
+        DrivenJobs driven = new DrivenJobs(env, jobs, meta::nodes, processors);
         return new Backups(
                 env,
                 transactions,
                 oracle,
                 meta,
-                services.schemas().store(),
-                services.sessions(),
+                schemas.store(),
+                sessions,
                 regions,
-                schemaSessions,
-                new DrivenJobs(env, services.jobs(), meta::nodes, processors));
+                changes,
+                driven);
     }
 
     private SystemCatalog systemCatalog(
@@ -202,23 +236,5 @@ record ServiceFactory(
                 (table, schema) ->
                         binder.generatedOf(
                                 table, new BindContext(schema, List.of(), SessionFormat.DEFAULT)));
-    }
-
-    private ClusterStages stages(TemporaryFiles files) {
-        return new ClusterStages(
-                env, transactions, regions, meta, FUNCTIONS, memory, files, processors);
-    }
-
-    private Builds builds(Jobs jobs, SchemaManager schemas, TemporaryFiles files) {
-        return new Builds(
-                env,
-                jobs,
-                transactions,
-                schemas::newTimestamp,
-                regions,
-                FUNCTIONS,
-                memory,
-                files,
-                processors);
     }
 }

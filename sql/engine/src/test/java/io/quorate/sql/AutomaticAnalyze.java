@@ -6,6 +6,6 @@ public final class AutomaticAnalyze {
 
     /// Stops the job on one node, so that plans do not depend on the moment at which it runs.
     public static void stop(QuorateSql engine) {
-        engine.services().statistics().stop();
+        engine.utilities().statistics().stop();
     }
 }

@@ -42,7 +42,7 @@ public final class StoredCatalogCheck {
 
     public StoredCatalogCheck(QuorateSql engine) {
         this.engine = engine;
-        follower = new CatalogFollower(engine.services().transactions());
+        follower = new CatalogFollower(engine.utilities().history().transactions());
     }
 
     /// Reads the schema changes that have committed since the last call.
@@ -72,7 +72,7 @@ public final class StoredCatalogCheck {
                 new TransactionOptions(
                         Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, false, false, 0);
         Transaction writer = copy.store().begin(options);
-        InternalTransaction reader = engine.services().transactions().begin(options);
+        InternalTransaction reader = engine.utilities().history().transactions().begin(options);
         try (Transaction.RowCursor rows = reader.statement().scan(CATALOG_ROWS, false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 writer.put(row.key(), row.value());

@@ -57,6 +57,14 @@ public final class Principal {
         return new QuorateException(ErrorCode.INSUFFICIENT_PRIVILEGE, message);
     }
 
+    /// Refuses a view of `quorate_internal` unless the role has the privileges of `pg_monitor`.
+    public void requireMonitor(String view) {
+        if (!hasPrivilegesOf(RoleDirectory.MONITOR)) {
+            throw refusal("permission denied for view " + view)
+                    .withHint("Superusers and members of pg_monitor may read it.");
+        }
+    }
+
     public Schema schema() {
         return schema;
     }

@@ -42,12 +42,6 @@ public final class KeyText {
         }
     }
 
-    /// Null for a key of none of the tables.
-    public @Nullable TableDescriptor tableOf(ByteSlice key) {
-        Owner owner = ownerOf(key);
-        return owner == null ? null : owner.table();
-    }
-
     /// Whether a key is that of a row followed by that of another row, which marks a move between them.
     public boolean isMoveMarker(ByteSlice key) {
         Owner owner = ownerOf(key);

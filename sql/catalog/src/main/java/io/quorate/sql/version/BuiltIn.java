@@ -1,11 +1,7 @@
 package io.quorate.sql.version;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.codec.VersionRange;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.quorate.sql.type.ResourceLines;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Locale;
@@ -58,16 +54,8 @@ public enum BuiltIn {
 
     private static Map<Key, Integer> readReleased() {
         Map<Key, Integer> versions = new HashMap<>();
-        try (InputStream in = BuiltIn.class.getResourceAsStream("released.tsv")) {
-            new String(
-                            Check.present(in, "released.tsv is packaged").readAllBytes(),
-                            StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .forEach(line -> addRow(line.split("\t", -1), versions));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        ResourceLines.of(BuiltIn.class, "released.tsv")
+                .forEach(line -> addRow(line.split("\t", -1), versions));
         return Collections.unmodifiableMap(versions);
     }
 

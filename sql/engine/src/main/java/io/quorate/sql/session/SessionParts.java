@@ -82,7 +82,7 @@ final class SessionParts implements AutoCloseable {
             boolean hasDefaults,
             Map<String, String> startSettings,
             BiFunction<Schema, List<String>, ObjectNames> names) {
-        memory = new SessionMemory(services.limits().heap());
+        memory = new SessionMemory(services.execution().memory().heap());
         notices = new NoticeQueue(memory.state());
         DatabaseDescriptor database = services.schemas().catalog().database(login.database());
         DatabaseLocale locale = database == null ? DatabaseLocale.C : database.locale();
@@ -98,17 +98,13 @@ final class SessionParts implements AutoCloseable {
                         "port",
                         Integer.toString(server == null ? 0 : server.getPort()),
                         Settings.DATA_DIRECTORY,
-                        services.env().disk().machinePath(""),
-                        "max_connections",
-                        Integer.toString(services.limits().connectionsMax()),
-                        "superuser_reserved_connections",
-                        Integer.toString(services.limits().superuserConnections()));
+                        services.env().disk().machinePath(""));
         Settings settings =
-                new Settings(services.nodeSettings().with(readOnly), notices::add, memory.state());
+                new Settings(services.settings().with(readOnly), notices::add, memory.state());
         settings.readClusterSettingsFrom(name -> {
             String value =
                     ClusterSettings.valueOf(name, services.schemas().catalog(), login.database());
-            return value != null ? value : services.logSettings().ownValue(name);
+            return value != null ? value : services.settings().ownValue(name);
         });
         settings.readPostgresVersionFrom(
                 () -> services.schemas().catalog().postgresVersionOf(login.database()));
@@ -153,25 +149,28 @@ final class SessionParts implements AutoCloseable {
             throw refused;
         }
         cancels = new Cancels(services.env());
-        workspaces = new Workspaces(services.memory(), services.files(), settings);
+        workspaces =
+                new Workspaces(
+                        services.execution().memory(), services.execution().files(), settings);
         named = new NamedStatements(memory);
         cursors = new Cursors(transactions, memory, workspaces);
         transactions.completion().addListener(cursors);
-        CachedPlans plans = new CachedPlans(session, services.schemas(), services.plans());
+        CachedPlans plans =
+                new CachedPlans(session, services.schemas(), services.planning().plans());
         statements =
                 new RowStatements(
                         session,
                         plans,
                         new StatementPlanner(
-                                services.binder(),
-                                services.planner(),
+                                services.planning().binder(),
+                                services.planning().planner(),
                                 services.env(),
-                                services.plans().budget(),
+                                services.planning().plans().budget(),
                                 plans,
                                 session,
                                 memory));
         SessionRoutines routines = new SessionRoutines(services.env(), session);
-        slots = new SessionSlots(services, session);
+        slots = new SessionSlots(services.feed(), services.coordination().locks(), session);
         functions =
                 new SessionFunctions(
                         services.env(),
@@ -179,23 +178,28 @@ final class SessionParts implements AutoCloseable {
                         session,
                         new SessionSequences(services.sequences(), session),
                         new SessionLargeObjects(
-                                services,
+                                services.largeObjectIds(),
+                                services.schemas(),
                                 session,
                                 memory.state(),
                                 () -> runner().requireSessionTransaction()),
-                        new SessionSignals(services.env(), services.sessions(), session),
+                        new SessionSignals(
+                                services.env(), services.coordination().sessions(), session),
                         new CatalogCalls(
-                                services, session, new SlotFunctions(services.changeLog(), slots)),
-                        services.locks(),
+                                services.catalogFunctions(),
+                                services.clusterFunctions(),
+                                session,
+                                new SlotFunctions(services.feed().log(), slots)),
+                        services.coordination().locks(),
                         systemViews(services, session, named, cursors),
                         this::bodies,
                         routines,
-                        new SessionTriggers(session, routines, services.binder()));
+                        new SessionTriggers(session, routines, services.planning().binder()));
         runner =
                 new StatementRunner(
                         functions,
                         workspaces,
-                        services.stages(),
+                        services.execution().stages(),
                         notices,
                         statements.planner()::constraintsOf);
         bodies =
@@ -215,7 +219,8 @@ final class SessionParts implements AutoCloseable {
         int processId = login.processId();
         Client client = login.client();
         SessionLocks locks =
-                services.locks()
+                services.coordination()
+                        .locks()
                         .open(
                                 processId,
                                 () -> settings.forStatements().lockTimeoutMillis(),
@@ -228,12 +233,12 @@ final class SessionParts implements AutoCloseable {
                         database, services.schemas()::newId, processId, memory.state()),
                 client,
                 new SessionChannels(
-                        services.notifications(),
+                        services.coordination().notifications(),
                         database,
                         locks::processId,
                         client,
                         memory.state().open("a notification")),
-                services.changeLog(),
+                services.feed().log(),
                 locks,
                 memory.running(),
                 memory.state());
@@ -245,9 +250,13 @@ final class SessionParts implements AutoCloseable {
         Supplier<List<Setting>> settings = session.settings()::listed;
         Supplier<List<PreparedStatement>> prepared = named::listed;
         Supplier<List<OpenCursor>> openCursors = cursors::listed;
-        Supplier<List<SessionActivity>> sessions = services.sessions()::all;
+        Supplier<List<SessionActivity>> sessions = services.coordination().sessions()::all;
         Supplier<ClusterActivity> activity =
-                () -> ClusterActivity.gather(services.env(), services.sessions(), services.locks());
+                () ->
+                        ClusterActivity.gather(
+                                services.env(),
+                                services.coordination().sessions(),
+                                services.coordination().locks());
         Function<SequenceDescriptor, SequencePosition> positions =
                 sequence ->
                         services.sequences()

@@ -47,6 +47,7 @@ import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.replication.ReplicationCommands;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.service.UtilityServices;
 import io.quorate.sql.session.setting.StatementSettings;
 import io.quorate.sql.session.state.Activity;
 import io.quorate.sql.session.state.RecordedSession;
@@ -109,16 +110,18 @@ public final class SqlSession
 
     public SqlSession(
             Services services,
+            UtilityServices utilities,
             ForwardingNode forwarding,
             SessionLogin login,
             Map<String, String> startSettings,
             Runnable onClose) {
-        this(services, forwarding, login, true, startSettings, onClose);
+        this(services, utilities, forwarding, login, true, startSettings, onClose);
     }
 
     /// @param hasDefaults whether the settings of the role and the database apply
     SqlSession(
             Services services,
+            UtilityServices utilities,
             ForwardingNode forwarding,
             SessionLogin login,
             boolean hasDefaults,
@@ -128,7 +131,7 @@ public final class SqlSession
         env = services.env();
         clock = env.clock();
         monitor = services.monitor();
-        builtIns = services.binder().functions();
+        builtIns = services.planning().binder().functions();
         Map<String, String> settings = new LinkedHashMap<>(startSettings);
         boolean replicates = settings.remove(SETTING, LOGICAL);
         parts =
@@ -169,7 +172,7 @@ public final class SqlSession
         transactions.completion().addListener(new UsageListener());
         dispatcher =
                 new StatementDispatcher(
-                        services,
+                        utilities,
                         parts.functions(),
                         new RowPortals(planner, runner, forwarder, activity),
                         cachedPlans,
@@ -178,7 +181,15 @@ public final class SqlSession
                         memory);
         parts.bodies().serve(dispatcher);
         parts.bodies().sendPartsBy(forwarder.partSender());
-        replication = replicates ? new ReplicationCommands(services, session, parts.slots()) : null;
+        replication =
+                replicates
+                        ? new ReplicationCommands(
+                                env,
+                                services.clusterFunctions(),
+                                services.feed(),
+                                session,
+                                parts.slots())
+                        : null;
         recorded = new RecordedSession(session);
         recorder = login.client().isMonitored() ? monitor.open(recorded) : null;
         trace = recorder == null ? new Trace(TraceLevel.ROUND_TRIPS) : recorder.trace();

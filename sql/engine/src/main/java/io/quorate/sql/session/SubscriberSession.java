@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.schema.DdlLock;
 import io.quorate.sql.ddl.schema.SchemaLoads;
+import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
 import io.quorate.sql.exec.CompiledPlan;
@@ -33,6 +34,7 @@ import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementResult;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.service.UtilityServices;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SqlType;
@@ -70,7 +72,7 @@ public final class SubscriberSession implements AutoCloseable {
             Pattern.compile(
                     "(?i)TimeZone|DateStyle|IntervalStyle|bytea_output|default_text_search_config|.*\\..*");
 
-    private final Services services;
+    private final UtilityServices utilities;
     private final SqlSession sql;
     private final SessionScope session;
     private final StatementRunner runner;
@@ -90,18 +92,20 @@ public final class SubscriberSession implements AutoCloseable {
     /// @param listed the node's sessions by process id, which have it until it is closed
     public SubscriberSession(
             Services services,
+            UtilityServices utilities,
             ForwardingNode forwarding,
             SessionLogin login,
             Map<Integer, SqlSession> listed) {
-        this.services = services;
+        this.utilities = utilities;
         Promise<Boolean> closed = new Promise<>();
         sql =
                 new SqlSession(
                         services,
+                        utilities,
                         forwarding,
                         login,
                         false,
-                        settingsOf(login, services),
+                        settingsOf(login, services.schemas()),
                         () -> closed.complete(true));
         session = sql.parts().session();
         runner = sql.parts().runner();
@@ -120,10 +124,9 @@ public final class SubscriberSession implements AutoCloseable {
                                 }));
     }
 
-    private static Map<String, String> settingsOf(SessionLogin login, Services services) {
+    private static Map<String, String> settingsOf(SessionLogin login, SchemaManager schemas) {
         Map<String, String> settings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        settings.putAll(
-                services.schemas().catalog().schema(login.database()).database().settings());
+        settings.putAll(schemas.catalog().schema(login.database()).database().settings());
         settings.putAll(login.role().settingsIn(0));
         settings.putAll(login.role().settingsIn(login.database()));
         settings.keySet().removeIf(INHERITED.asMatchPredicate().negate());
@@ -242,7 +245,8 @@ public final class SubscriberSession implements AutoCloseable {
                             .actAs(
                                     triggerRole,
                                     () ->
-                                            services.ddl()
+                                            utilities
+                                                    .ddl()
                                                     .truncateOnly(
                                                             new ObjectStatement.Truncate(
                                                                     tables,
@@ -277,7 +281,10 @@ public final class SubscriberSession implements AutoCloseable {
                 });
         CopyStatements copies =
                 new CopyStatements(
-                        session, sql.parts().statements().planner(), runner, services.jobs());
+                        session,
+                        sql.parts().statements().planner(),
+                        runner,
+                        utilities.tools().jobs());
         CopyInSink[] sink = new CopyInSink[1];
         asOwnerOf(
                 target,

@@ -10,7 +10,7 @@ import io.quorate.sql.exec.replica.RemoteTable;
 import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.session.SubscribedTable;
 import io.quorate.sql.session.SubscriberSession;
-import io.quorate.sql.session.transaction.SessionClock;
+import io.quorate.sql.type.datetime.DateTimes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -193,7 +193,7 @@ final class Applier {
 
     private void commit() {
         pending.flush();
-        long nowMicros = new SessionClock(env.clock()).nowMicros();
+        long nowMicros = DateTimes.fromWallMillis(env.clock().wallMillis());
         long received = Math.max(position, receiver.received());
         List<String> unfollowed = watch.unfollowed();
         Map<Long, Long> missingRows = pending.takeMissingRows();

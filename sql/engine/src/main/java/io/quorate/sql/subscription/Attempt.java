@@ -14,7 +14,6 @@ import io.quorate.sql.ddl.subscription.SubscriptionRows;
 import io.quorate.sql.internal.replication.ConnectionString;
 import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.session.SubscriberSession;
-import io.quorate.sql.session.service.Services;
 import java.net.InetSocketAddress;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -26,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Attempt implements Client {
     private static final long WATCH_NANOS = 100_000_000L;
 
-    private final Services services;
-    private final Subscriptions.Sessions sessions;
+    private final Subscriptions.Context context;
     private final long database;
     private final Subscription subscription;
     private final long owner;
@@ -36,13 +34,8 @@ final class Attempt implements Client {
     /// See [SubscriptionProgress#worker]; -1 before the claim.
     private long worker = -1;
 
-    Attempt(
-            Services services,
-            Subscriptions.Sessions sessions,
-            Schema schema,
-            Subscription subscription) {
-        this.services = services;
-        this.sessions = sessions;
+    Attempt(Subscriptions.Context context, Schema schema, Subscription subscription) {
+        this.context = context;
         this.subscription = subscription;
         database = schema.databaseOid();
         owner = subscription.ownerIn(schema);
@@ -104,7 +97,7 @@ final class Attempt implements Client {
     }
 
     Schema schema() {
-        return services.schemas().catalog().schema(database);
+        return context.schemas().catalog().schema(database);
     }
 
     /// Changes the progress in a transaction. Throws 40001 if this attempt may no longer commit.
@@ -116,7 +109,7 @@ final class Attempt implements Client {
     }
 
     <T> T call(Function<SubscriptionRows, T> work) {
-        return SubscriptionRows.call(services.transactions(), subscription.oid(), work);
+        return SubscriptionRows.call(context.transactions(), subscription.oid(), work);
     }
 
     SubscriberSession openSession() {
@@ -124,11 +117,11 @@ final class Attempt implements Client {
         if (role == null) {
             throw SchemaPin.schemaChanged();
         }
-        return sessions.open(role, database, this);
+        return context.sessions().open(role, database, this);
     }
 
     Publisher connect(boolean replicates) {
-        return services.publishers()
+        return context.publishers()
                 .connect(
                         ConnectionString.parse(subscription.connection()),
                         subscription.name(),
@@ -136,7 +129,7 @@ final class Attempt implements Client {
     }
 
     Env env() {
-        return services.env();
+        return context.env();
     }
 
     Subscription subscription() {

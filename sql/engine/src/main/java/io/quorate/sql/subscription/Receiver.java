@@ -10,7 +10,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.internal.replication.Publisher;
-import io.quorate.sql.session.transaction.SessionClock;
+import io.quorate.sql.type.datetime.DateTimes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -105,7 +105,7 @@ final class Receiver implements AutoCloseable {
                     add(
                             new StreamEvent.Idle(
                                     stream.position(),
-                                    new SessionClock(env.clock()).nowMicros()
+                                    DateTimes.fromWallMillis(env.clock().wallMillis())
                                             - silenceNanos / 1_000));
                     isIdleDue = false;
                 }

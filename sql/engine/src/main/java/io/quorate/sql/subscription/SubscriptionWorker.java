@@ -16,7 +16,6 @@ import io.quorate.sql.ddl.subscription.SubscriptionProgress;
 import io.quorate.sql.internal.job.Job;
 import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.session.SubscriberSession;
-import io.quorate.sql.session.service.Services;
 import io.quorate.sql.type.numeric.UnsignedText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,25 +24,23 @@ import org.slf4j.LoggerFactory;
 final class SubscriptionWorker {
     private static final Logger log = LoggerFactory.getLogger(SubscriptionWorker.class);
 
-    private final Services services;
-    private final Subscriptions.Sessions sessions;
+    private final Subscriptions.Context context;
     private final Job job;
     private final RetryPolicy policy = new RetryPolicy();
 
-    SubscriptionWorker(Services services, Subscriptions.Sessions sessions, Job job) {
-        this.services = services;
-        this.sessions = sessions;
+    SubscriptionWorker(Subscriptions.Context context, Job job) {
+        this.context = context;
         this.job = job;
     }
 
     void run(long database, long oid) {
         while (true) {
-            Schema schema = services.schemas().reload().schema(database);
+            Schema schema = context.schemas().reload().schema(database);
             if (!(schema.object(oid) instanceof Subscription subscription)
                     || !subscription.isEnabled()) {
                 return;
             }
-            Attempt attempt = new Attempt(services, sessions, schema, subscription);
+            Attempt attempt = new Attempt(context, schema, subscription);
             policy.beginAttempt();
             try {
                 attempt.run((session, position) -> {
@@ -90,7 +87,7 @@ final class SubscriptionWorker {
             }
             try (Receiver receiver =
                     new Receiver(
-                            services.env(),
+                            context.env(),
                             source.stream(slot, position, attempt.subscription().publications()),
                             position,
                             end)) {
@@ -121,7 +118,7 @@ final class SubscriptionWorker {
                     UnsignedText.formatLsn(failure.lsn()),
                     new LogText(failure.message()));
             Events.warning(
-                    services.env(),
+                    context.env(),
                     "replication",
                     subscription + " failed with " + failure.sqlState());
         }

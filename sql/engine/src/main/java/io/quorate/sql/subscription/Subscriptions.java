@@ -1,16 +1,20 @@
 package io.quorate.sql.subscription;
 
+import io.quorate.common.env.Env;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Subscription;
+import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.subscription.SubscriptionProgress;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
 import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.internal.job.JobSpec;
+import io.quorate.sql.internal.job.Jobs;
+import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.session.SubscriberSession;
-import io.quorate.sql.session.service.Services;
-import io.quorate.sql.session.transaction.SessionClock;
+import io.quorate.sql.type.datetime.DateTimes;
+import io.quorate.txn.internal.NodeTransactions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +23,8 @@ import java.util.List;
 public final class Subscriptions implements JobSource {
     private static final long READ_NANOS = 5_000_000_000L;
 
-    private final Services services;
-    private final Sessions sessions;
+    private final Context context;
+    private final Jobs jobs;
 
     /// The result of the last read, with its catalog version and time. Owned by the scheduler's thread.
     private List<JobSource.Due> due = List.of();
@@ -35,18 +39,26 @@ public final class Subscriptions implements JobSource {
         SubscriberSession open(RoleDescriptor role, long database, Client client);
     }
 
-    public Subscriptions(Services services, Sessions sessions) {
-        this.services = services;
-        this.sessions = sessions;
-        services.env().metrics().gauge("quorate_sql_subscription_lag_seconds", () -> lagSeconds);
-        services.env().metrics().gauge("quorate_sql_subscriptions_failing", () -> failing);
-        services.env().metrics().gauge("quorate_sql_subscriptions_incomplete", () -> incomplete);
+    /// What the worker of a subscription uses of its node.
+    public record Context(
+            Env env,
+            NodeTransactions transactions,
+            SchemaManager schemas,
+            Publisher.Connector publishers,
+            Sessions sessions) {}
+
+    public Subscriptions(Context context, Jobs jobs) {
+        this.context = context;
+        this.jobs = jobs;
+        context.env().metrics().gauge("quorate_sql_subscription_lag_seconds", () -> lagSeconds);
+        context.env().metrics().gauge("quorate_sql_subscriptions_failing", () -> failing);
+        context.env().metrics().gauge("quorate_sql_subscriptions_incomplete", () -> incomplete);
     }
 
     @Override
     public List<JobSource.Due> due() {
-        Catalog catalog = services.schemas().leases().current();
-        long now = services.env().clock().nanos();
+        Catalog catalog = context.schemas().leases().current();
+        long now = context.env().clock().nanos();
         if (catalog != null
                 && (catalog.version() != readVersion || now - readNanos >= READ_NANOS)) {
             read(catalog);
@@ -58,7 +70,7 @@ public final class Subscriptions implements JobSource {
 
     private void read(Catalog catalog) {
         List<JobSource.Due> found = new ArrayList<>();
-        long nowMicros = new SessionClock(services.env().clock()).nowMicros();
+        long nowMicros = DateTimes.fromWallMillis(context.env().clock().wallMillis());
         long lagMicros = 0;
         long failures = 0;
         long withGaps = 0;
@@ -66,7 +78,7 @@ public final class Subscriptions implements JobSource {
             for (Subscription each : Subscription.allIn(catalog.objects(database))) {
                 SubscriptionProgress progress =
                         SubscriptionRows.call(
-                                        services.transactions(),
+                                        context.transactions(),
                                         each.oid(),
                                         SubscriptionRows::progress)
                                 .orElse(null);
@@ -75,7 +87,7 @@ public final class Subscriptions implements JobSource {
                     lagMicros = Math.max(lagMicros, progress.lagMicros(nowMicros));
                     List<String> unfollowed =
                             SubscriptionRows.call(
-                                    services.transactions(),
+                                    context.transactions(),
                                     each.oid(),
                                     SubscriptionRows::unfollowed);
                     withGaps += unfollowed.isEmpty() ? 0 : 1;
@@ -98,14 +110,12 @@ public final class Subscriptions implements JobSource {
     }
 
     private void run(JobSpec spec, long oid) {
-        services.jobs()
-                .run(
-                        spec,
-                        job -> {
-                            new SubscriptionWorker(services, sessions, job)
-                                    .run(spec.database(), oid);
-                            return oid;
-                        });
+        jobs.run(
+                spec,
+                job -> {
+                    new SubscriptionWorker(context, job).run(spec.database(), oid);
+                    return oid;
+                });
     }
 
     @Override

@@ -13,8 +13,8 @@ import io.quorate.sql.internal.job.JobStatus;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -44,7 +44,6 @@ public final class JobsView {
                             false));
 
     private static final long OID = 13_914;
-    private static final long EPOCH_MILLIS = Instant.parse("2000-01-01T00:00:00Z").toEpochMilli();
 
     /// The columns from `phase` on are details.
     private static final int FIRST_DETAIL = 7;
@@ -89,8 +88,8 @@ public final class JobsView {
             job.state() == JobStatus.State.SUCCEEDED ? null : job.progress().phase(),
             job.percent(),
             left == null ? null : new Interval(0, 0, Math.ceilDiv(left, 1_000) * 1_000_000),
-            micros(job.startMillis()),
-            end == null ? null : micros(end),
+            DateTimes.fromWallMillis(job.startMillis()),
+            end == null ? null : DateTimes.fromWallMillis(end),
             job.error(),
             SqlArray.of(
                     SqlType.INT4, job.nodes().stream().map(node -> (long) node.value()).toList())
@@ -99,9 +98,5 @@ public final class JobsView {
             Arrays.fill(row, FIRST_DETAIL, row.length, null);
         }
         return row;
-    }
-
-    private static long micros(long wallMillis) {
-        return (wallMillis - EPOCH_MILLIS) * 1_000;
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.sql.system;
 
 import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.sql.access.Principal;
-import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
@@ -35,10 +34,7 @@ public final class LinksView {
 
     private static List<@Nullable Object[]> rows(
             @Nullable ClusterNodes nodes, SystemContext context) {
-        if (!Principal.of(context).hasPrivilegesOf(RoleDirectory.MONITOR)) {
-            throw Principal.refusal("permission denied for view links")
-                    .withHint("Superusers and members of pg_monitor may read it.");
-        }
+        Principal.of(context).requireMonitor("links");
         ClusterHealth health = nodes == null ? ClusterHealth.EMPTY : nodes.clusterHealth();
         List<@Nullable Object[]> rows = new ArrayList<>();
         for (ClusterHealth.Link link : health.links()) {

@@ -6,7 +6,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.function.resolve.Functions;
-import io.quorate.sql.session.service.CatalogFunctions;
 import io.quorate.sql.system.cluster.ClusterFamily;
 import io.quorate.sql.system.cluster.ConnectionFamily;
 import io.quorate.sql.system.cluster.LockFamily;
@@ -40,7 +39,6 @@ import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.system.view.TypeTable;
 import io.quorate.sql.system.view.ViewCache;
-import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -195,34 +193,24 @@ public final class SystemCatalog {
         }
     }
 
-    public CatalogFunctions functions() {
-        return new CatalogFunctions() {
-            @Override
-            public @Nullable Object call(
-                    String function,
-                    @Nullable Object[] arguments,
-                    Schema schema,
-                    List<String> searchPath,
-                    SessionFormat format) {
-                return new Answers(
-                                namesIn(schema, searchPath),
-                                definitions(schema, searchPath, format))
-                        .call(function, arguments);
-            }
-
-            @Override
-            public ObjectNames names(Schema schema, List<String> searchPath) {
-                return namesIn(schema, searchPath);
-            }
-        };
+    /// Calls a function over the catalog, such as `pg_get_indexdef` or `format_type`.
+    public @Nullable Object call(
+            String function,
+            @Nullable Object[] arguments,
+            Schema schema,
+            List<String> searchPath,
+            SessionFormat format) {
+        return new Answers(names(schema, searchPath), definitions(schema, searchPath, format))
+                .call(function, arguments);
     }
 
-    private CatalogNames namesIn(Schema schema, List<String> searchPath) {
+    /// Returns the names behind the `reg…` types in one schema.
+    public CatalogNames names(Schema schema, List<String> searchPath) {
         return new CatalogNames(objects.of(schema), routines, searchPath);
     }
 
     private Definitions definitions(Schema schema, List<String> searchPath, SessionFormat format) {
-        CatalogNames names = namesIn(schema, searchPath);
+        CatalogNames names = names(schema, searchPath);
         return new Definitions(names, format.withNames(names).withTransactionMicros(0), binder);
     }
 }

@@ -7,7 +7,6 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionStatus;
 import io.quorate.sql.access.Principal;
-import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
@@ -72,10 +71,7 @@ public final class TableRegionsView {
 
     private static void fill(RegionClient client, SystemContext context, SystemView.Scan rows) {
         Principal reader = Principal.of(context);
-        if (!reader.hasPrivilegesOf(RoleDirectory.MONITOR)) {
-            throw Principal.refusal("permission denied for view table_regions")
-                    .withHint("Superusers and members of pg_monitor may read it.");
-        }
+        reader.requireMonitor("table_regions");
         Catalog catalog = context.schema().catalog();
         NavigableMap<ByteSlice, Region> regions = new TreeMap<>();
         for (RegionStatus status : client.describe(KeyRange.ALL)) {

@@ -4,7 +4,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Parallel;
 import io.quorate.region.api.RegionClient;
 import io.quorate.sql.access.Principal;
-import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
@@ -41,10 +40,7 @@ public final class TableSizesView {
     private static void fill(
             Env env, RegionClient regions, SystemContext context, SystemView.Scan scan) {
         Principal reader = Principal.of(context);
-        if (!reader.hasPrivilegesOf(RoleDirectory.MONITOR)) {
-            throw Principal.refusal("permission denied for view table_sizes")
-                    .withHint("Superusers and members of pg_monitor may read it.");
-        }
+        reader.requireMonitor("table_sizes");
         List<Supplier<@Nullable Object[]>> rows = new ArrayList<>();
         for (Schema schema : context.schema().catalog().schemas()) {
             RelationSizes sizes = new RelationSizes(regions, schema, reader);

@@ -154,12 +154,11 @@ class SystemCatalogTest {
                     };
         }
         return String.valueOf(
-                catalog.functions()
-                        .call(words[1], arguments, schema, SEARCH_PATH, SessionFormat.DEFAULT));
+                catalog.call(words[1], arguments, schema, SEARCH_PATH, SessionFormat.DEFAULT));
     }
 
     private String name(String type, String of) {
-        ObjectNames names = catalog.functions().names(schema, SEARCH_PATH);
+        ObjectNames names = catalog.names(schema, SEARCH_PATH);
         SqlType regType = Check.present(Types.byName(type), "a type of the script");
         return Character.isDigit(of.charAt(0))
                 ? String.valueOf(names.nameOf(regType, Long.parseLong(of)))
@@ -199,8 +198,7 @@ class SystemCatalogTest {
     }
 
     private String text(SqlType type, Object value) {
-        SessionFormat format =
-                SessionFormat.DEFAULT.withNames(catalog.functions().names(schema, SEARCH_PATH));
+        SessionFormat format = SessionFormat.DEFAULT.withNames(catalog.names(schema, SEARCH_PATH));
         return TypeText.encode(type, value, format);
     }
 }

@@ -7,17 +7,22 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// The data files of this package.
+/// Reads the data files of the SQL modules.
 public final class ResourceLines {
     private ResourceLines() {}
 
-    /// The lines that are no comments.
-    public static List<String> of(String resource) {
-        try (InputStream in = ResourceLines.class.getResourceAsStream(resource)) {
+    /// Returns the tab-separated fields of each line of a file beside a class.
+    public static List<String[]> table(Class<?> owner, String resource) {
+        return of(owner, resource).stream().map(line -> line.split("\t")).toList();
+    }
+
+    /// Returns the lines of a file beside a class, without comments and blank lines.
+    public static List<String> of(Class<?> owner, String resource) {
+        try (InputStream in = owner.getResourceAsStream(resource)) {
             byte[] bytes = Check.present(in, "the jar holds its resources").readAllBytes();
             return new String(bytes, StandardCharsets.UTF_8)
                     .lines()
-                    .filter(line -> !line.startsWith("#"))
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
                     .toList();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(resource, unreadable);

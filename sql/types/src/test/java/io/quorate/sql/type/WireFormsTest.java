@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The text and binary forms against those PostgreSQL sent for the same values. `wire-forms.sql` records them.
 class WireFormsTest {
     static Stream<Arguments> recorded() {
-        return ResourceLines.of("wire-forms.tsv").stream()
+        return ResourceLines.of(ResourceLines.class, "wire-forms.tsv").stream()
                 .map(line -> Arguments.of((Object[]) line.split("\t", -1)));
     }
 

@@ -161,6 +161,18 @@ class LayoutTest {
         assertThat(wrong).isEmpty();
     }
 
+    @Test
+    void onlyClassesThatAssembleSessionsTakeAllServices() {
+        Set<String> users = new TreeSet<>();
+        forEachOwnDependency((from, to) -> {
+            if (to.getName().equals(OWN + "sql.session.service.Services")
+                    && !from.getName().startsWith(to.getName())) {
+                users.add(from.getPackageName());
+            }
+        });
+        assertThat(users).containsExactly(OWN + "sql", OWN + "sql.session");
+    }
+
     private static boolean isInSql(JavaClass type, String stage) {
         return type.getName().startsWith(OWN + "sql." + stage + ".");
     }

@@ -9,6 +9,7 @@ import io.quorate.sql.feed.log.LoggedTransaction;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
+import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.encoding.ValueEncoding;
@@ -17,19 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The messages of PostgreSQL's logical replication protocol.
 final class Messages {
-    /// 2000-01-01 in milliseconds since 1970.
-    private static final long EPOCH_MILLIS = 946_684_800_000L;
-
     private Messages() {}
-
-    static long microsOf(long millis) {
-        return (millis - EPOCH_MILLIS) * 1_000;
-    }
 
     static ByteSlice begin(LoggedTransaction transaction) {
         ByteWriter out = start('B');
         out.putLong(transaction.commitLsn());
-        out.putLong(microsOf(transaction.commit().millis()));
+        out.putLong(DateTimes.fromWallMillis(transaction.commit().millis()));
         out.putInt((int) Types.xid(transaction.id().value()));
         return out.intoSlice();
     }
@@ -39,7 +33,7 @@ final class Messages {
         out.putByte(0);
         out.putLong(transaction.commitLsn());
         out.putLong(transaction.endLsn());
-        out.putLong(microsOf(transaction.commit().millis()));
+        out.putLong(DateTimes.fromWallMillis(transaction.commit().millis()));
         return out.intoSlice();
     }
 

@@ -10,6 +10,7 @@ import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.feed.log.Lsn;
 import io.quorate.sql.feed.slot.SlotStatistics;
 import io.quorate.sql.internal.replication.ChangeStream;
+import io.quorate.sql.type.datetime.DateTimes;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -152,7 +153,7 @@ public final class SlotStream implements ChangeStream {
         out.putLong(message.lsn());
         // Consumers take the end of the log for a position that they have received.
         out.putLong(message.lsn());
-        out.putLong(Messages.microsOf(env.clock().wallMillis()));
+        out.putLong(DateTimes.fromWallMillis(env.clock().wallMillis()));
         out.putRaw(message.data());
         return out.intoSlice();
     }
@@ -169,7 +170,7 @@ public final class SlotStream implements ChangeStream {
         ByteWriter out = new ByteWriter();
         out.putByte('k');
         out.putLong(decoder.position());
-        out.putLong(Messages.microsOf(env.clock().wallMillis()));
+        out.putLong(DateTimes.fromWallMillis(env.clock().wallMillis()));
         out.putBoolean(asksForReply);
         return out.intoSlice();
     }
@@ -186,7 +187,7 @@ public final class SlotStream implements ChangeStream {
                     new SlotStatistics.Feedback(
                             Math.min(message.getLong(1), decoder.position()),
                             Math.min(message.getLong(1 + 2 * Long.BYTES), decoder.position()),
-                            Messages.microsOf(env.clock().wallMillis()));
+                            DateTimes.fromWallMillis(env.clock().wallMillis()));
             hasUnsavedStatistics = true;
             isKeepaliveDue |= message.get(STATUS_BYTES - 1) != 0;
         } else if (message.isEmpty() || message.get(0) != 'h') {

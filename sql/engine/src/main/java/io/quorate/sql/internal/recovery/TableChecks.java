@@ -2,9 +2,11 @@ package io.quorate.sql.internal.recovery;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.QuorateSql;
+import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
+import io.quorate.sql.api.SqlEngine;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.parse.print.Identifiers;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,10 +40,10 @@ public final class TableChecks {
     /// @param failure null if it passed
     public record Result(String name, @Nullable QuorateException failure) {}
 
-    public static void run(QuorateSql sql, Consumer<Result> listener) {
+    public static void run(SqlEngine sql, Consumer<Result> listener) {
         for (String database : databases(sql)) {
             String prefix = Identifiers.quote(database);
-            try (Session session = sql.open(QuorateSql.SUPERUSER, database, SETTINGS)) {
+            try (Session session = sql.open(RoleDirectory.SUPERUSER_NAME, database, SETTINGS)) {
                 for (String table : execute(session, TABLES)) {
                     listener.accept(new Result(prefix + "." + table, check(session, table)));
                 }
@@ -51,10 +53,10 @@ public final class TableChecks {
         }
     }
 
-    private static List<String> databases(QuorateSql sql) {
+    private static List<String> databases(SqlEngine sql) {
         QuorateException refusal = null;
-        for (String database : List.of(QuorateSql.DATABASE, "postgres", "template1")) {
-            try (Session session = sql.open(QuorateSql.SUPERUSER, database, SETTINGS)) {
+        for (String database : List.of(DatabaseDescriptor.FIRST_NAME, "postgres", "template1")) {
+            try (Session session = sql.open(RoleDirectory.SUPERUSER_NAME, database, SETTINGS)) {
                 return execute(session, DATABASES);
             } catch (QuorateException e) {
                 refusal = e;

@@ -45,7 +45,8 @@ public final class Conditions {
 
     private static Map<String, List<String>> read() {
         Map<String, List<String>> states = new HashMap<>();
-        for (String line : ResourceLines.of("/io/quorate/sql/plpgsql/conditions.tsv")) {
+        for (String line :
+                ResourceLines.of(Conditions.class, "/io/quorate/sql/plpgsql/conditions.tsv")) {
             List<String> fields = List.of(line.split("\t", -1));
             states.put(fields.getFirst(), fields.subList(1, fields.size()));
         }

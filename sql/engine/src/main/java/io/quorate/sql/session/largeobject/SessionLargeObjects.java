@@ -7,13 +7,14 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
+import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.function.LargeObjectCalls;
 import io.quorate.sql.largeobject.LargeObject;
 import io.quorate.sql.largeobject.LargeObjectData;
+import io.quorate.sql.largeobject.LargeObjectIds;
 import io.quorate.sql.largeobject.LargeObjectStore;
 import io.quorate.sql.largeobject.RoleLocks;
 import io.quorate.sql.session.largeobject.Descriptors.Descriptor;
-import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.tso.api.Timestamp;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Carries out a session's calls on large objects. A change is a statement inside the calling one, like that of a volatile
 /// routine. `lo_get` reads what the calling statement sees, and a read-only descriptor keeps that view.
 public final class SessionLargeObjects {
-    private final Services services;
+    private final LargeObjectIds ids;
+    private final SchemaManager schemas;
     private final SessionScope session;
     private final ActiveTransaction active;
     private final Descriptors descriptors;
@@ -48,11 +50,13 @@ public final class SessionLargeObjects {
 
     /// @param requireSessionTransaction restarts a statement that was to commit by itself
     public SessionLargeObjects(
-            Services services,
+            LargeObjectIds ids,
+            SchemaManager schemas,
             SessionScope session,
             MemoryAccount memory,
             Runnable requireSessionTransaction) {
-        this.services = services;
+        this.ids = ids;
+        this.schemas = schemas;
         this.session = session;
         this.requireSessionTransaction = requireSessionTransaction;
         active = session.transactions().active();
@@ -84,10 +88,7 @@ public final class SessionLargeObjects {
                         owner,
                         session.transactions().locks(),
                         session.transactions().visibleSchema()::newestSchema);
-                long oid =
-                        wanted != 0
-                                ? wanted
-                                : services.largeObjectIds().next(each -> store.find(each) != null);
+                long oid = wanted != 0 ? wanted : ids.next(each -> store.find(each) != null);
                 store.create(oid, owner);
                 store.data(oid).write(0, content);
                 return oid;
@@ -296,7 +297,7 @@ public final class SessionLargeObjects {
 
     /// A snapshot of the past must not undo a REVOKE. An object that has been deleted since is only for its owner.
     private void requireStillReadable(LargeObject past, Principal principal) {
-        InternalTransaction reader = services.schemas().begin(true);
+        InternalTransaction reader = schemas.begin(true);
         try {
             LargeObject now =
                     new LargeObjectStore(reader, session.login().database()).find(past.oid());

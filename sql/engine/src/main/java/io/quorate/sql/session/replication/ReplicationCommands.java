@@ -2,11 +2,13 @@ package io.quorate.sql.session.replication;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.feed.log.Lsn;
+import io.quorate.sql.feed.output.ChangeFeed;
 import io.quorate.sql.feed.output.Decoder;
 import io.quorate.sql.feed.output.OutputOptions;
 import io.quorate.sql.feed.output.SlotStream;
@@ -14,7 +16,7 @@ import io.quorate.sql.feed.slot.Slot;
 import io.quorate.sql.feed.slot.SlotStatistics;
 import io.quorate.sql.internal.replication.ReplicationSession.Reply;
 import io.quorate.sql.parse.ast.Option;
-import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.service.ClusterFunctions;
 import io.quorate.sql.session.service.SnapshotNames;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
@@ -32,7 +34,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /// The commands of the streaming replication protocol, for a connection with `replication=database`.
-public record ReplicationCommands(Services services, SessionScope session, SessionSlots slots) {
+public record ReplicationCommands(
+        Env env,
+        ClusterFunctions cluster,
+        ChangeFeed feed,
+        SessionScope session,
+        SessionSlots slots) {
     private static final Pattern COMMAND =
             Pattern.compile(
                     "\\s*+(IDENTIFY_SYSTEM|(CREATE|DROP|READ)_REPLICATION_SLOT|START_REPLICATION|TIMELINE_HISTORY|BASE_BACKUP)\\b",
@@ -109,9 +116,9 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
                         new Column("xlogpos"),
                         new Column("dbname")),
                 Arrays.asList(
-                        Long.toString(services.systemIdentifier()),
+                        Long.toString(cluster.systemIdentifier()),
                         1L,
-                        UnsignedText.formatLsn(services.changeLog().current()),
+                        UnsignedText.formatLsn(feed.log().current()),
                         session.schema().database().name()),
                 null);
     }
@@ -134,7 +141,7 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
         Slot slot = slots.create(name, plugin, isTemporary);
         Timestamp at = Lsn.snapshotOf(slot.confirmed());
         if (snapshot.equals("use")) {
-            session.transactions().starter().beginAt(at, services.schemas().catalogAt(at), false);
+            session.transactions().starter().beginAt(at, feed.schemas().catalogAt(at), false);
         }
         return new Reply(
                 "CREATE_REPLICATION_SLOT",
@@ -235,7 +242,7 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
         Workspace workspace = slots.openWorkspace();
         try {
             OutputOptions options = OutputOptions.of(written, slots.postgresVersion());
-            if (Long.compareUnsigned(from, services.changeLog().current()) > 0) {
+            if (Long.compareUnsigned(from, feed.log().current()) > 0) {
                 throw new QuorateException(
                         ErrorCode.INVALID_PARAMETER_VALUE,
                         "requested starting point "
@@ -249,8 +256,8 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
                     List.of(),
                     List.of(),
                     new SlotStream(
-                            services.env(),
-                            services.changeLog(),
+                            env,
+                            feed.log(),
                             decoder,
                             owner(slot, options, workspace),
                             session.settings().millis(Settings.SENDER_TIMEOUT)));
@@ -268,7 +275,7 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
                 session.transactions().locks().requireHeld();
                 slots.requirePrivilege();
                 slots.publications(options);
-                services.slots().update(slot, Slot::requireValid);
+                feed.slots().update(slot, Slot::requireValid);
             }
 
             @Override

@@ -3,17 +3,14 @@ package io.quorate.sql.session.replication;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
-import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Publication;
-import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
 import io.quorate.sql.ddl.schema.CaptureSwitch;
-import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.feed.log.Entry;
-import io.quorate.sql.feed.log.Lsn;
+import io.quorate.sql.feed.output.ChangeFeed;
 import io.quorate.sql.feed.output.Decoder;
 import io.quorate.sql.feed.output.OutputOptions;
 import io.quorate.sql.feed.output.RowFilters;
@@ -21,21 +18,19 @@ import io.quorate.sql.feed.output.WantedPublications;
 import io.quorate.sql.feed.slot.Slot;
 import io.quorate.sql.feed.slot.SlotStatistics;
 import io.quorate.sql.feed.slot.SlotStore;
+import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.TableLockMode;
-import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.tid.RowPositions;
-import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,10 +41,8 @@ public final class SessionSlots implements AutoCloseable {
 
     private static final int NAME_LENGTH_MAX = 63;
 
-    /// Row filters hold no rows.
-    private static final long FILTER_BYTES_MAX = 1 << 20;
-
-    private final Services services;
+    private final ChangeFeed feed;
+    private final ClusterLocks allLocks;
     private final SessionScope session;
     private final SlotStore store;
     private final ConsumedChanges consumed;
@@ -58,10 +51,11 @@ public final class SessionSlots implements AutoCloseable {
     /// By name.
     private final Map<String, Slot> temporary = new TreeMap<>();
 
-    public SessionSlots(Services services, SessionScope session) {
-        this.services = services;
+    public SessionSlots(ChangeFeed feed, ClusterLocks allLocks, SessionScope session) {
+        this.feed = feed;
+        this.allLocks = allLocks;
         this.session = session;
-        store = services.slots();
+        store = feed.slots();
         consumed = new ConsumedChanges(session.transactions().undo());
         effects = new SlotEffects(session.transactions().undo());
     }
@@ -120,7 +114,7 @@ public final class SessionSlots implements AutoCloseable {
     /// What a failure leaves is abandoned once its lock is released.
     private Slot establish(Slot begun) {
         captureOf(database()).start(() -> store.update(begun, stored -> stored));
-        long consistent = services.changeLog().current();
+        long consistent = feed.log().current();
         return store.update(
                 begun, stored -> stored.advanced(consistent, consistent).in(Slot.State.VALID));
     }
@@ -181,7 +175,7 @@ public final class SessionSlots implements AutoCloseable {
             locks().lock(Slot.lockOf(name), TableLockMode.EXCLUSIVE, Scope.SESSION);
         } else if (!locks().tryLock(Slot.lockOf(name), TableLockMode.EXCLUSIVE, Scope.SESSION)) {
             Slot used = store.find(name);
-            Integer user = used == null ? null : used.userIn(services.locks().list());
+            Integer user = used == null ? null : used.userIn(allLocks.list());
             throw new QuorateException(
                     ErrorCode.OBJECT_IN_USE,
                     "replication slot \""
@@ -211,7 +205,7 @@ public final class SessionSlots implements AutoCloseable {
         }
         Slot own = temporary.get(name);
         if ((slot.needsSession() && (own == null || own.id() != slot.id()))
-                || services.schemas().reload().database(slot.database()) == null) {
+                || feed.schemas().reload().database(slot.database()) == null) {
             store.delete(slot);
             return null;
         }
@@ -255,27 +249,18 @@ public final class SessionSlots implements AutoCloseable {
         return consumed.startOf(slot);
     }
 
-    /// The memory of row filters, for as long as a decoder is used.
+    /// Opens the memory of row filters, for as long as a decoder is used.
     Workspace openWorkspace() {
-        return new Workspace(services.memory(), services.files(), FILTER_BYTES_MAX);
+        return feed.openWorkspace();
     }
 
     Decoder decoder(Slot slot, long start, OutputOptions options, Workspace workspace) {
         RowFilters filters =
-                new RowFilters(
-                        services.binder(),
-                        services.planner(),
-                        () -> session.transactions().visibleSchema().newestSchema(),
-                        ExecutionContext.ofPart(
-                                services.transactions().readAt(Lsn.snapshotOf(start)).statement(),
-                                workspace));
+                feed.filters(
+                        start, session.transactions().visibleSchema()::newestSchema, workspace);
         return new Decoder(
-                services.changeLog()
-                        .reader(
-                                database(),
-                                start,
-                                () -> services.slots().update(slot, Slot::requireValid).restart()),
-                new WantedPublications(publications(options), pastReplication()),
+                feed.reader(slot, start),
+                new WantedPublications(publications(options), feed.pastReplication(database())),
                 filters,
                 options.isBinary()
                         ? null
@@ -283,19 +268,6 @@ public final class SessionSlots implements AutoCloseable {
                                 .withNames(ObjectNames.NONE)
                                 .withPositions(RowPositions.NONE),
                 options.wantsMessages());
-    }
-
-    /// A slot keeps the catalog of its unconfirmed changes from garbage collection.
-    private Function<Timestamp, Replication> pastReplication() {
-        return new Function<>() {
-            private Catalog last = services.schemas().catalog();
-
-            @Override
-            public Replication apply(Timestamp time) {
-                last = services.schemas().catalogAt(services.transactions().readAt(time), last);
-                return last.schema(database()).replication();
-            }
-        };
     }
 
     /// Throws if one does not exist.

@@ -4,24 +4,21 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
-import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.history.HistoryFunctions;
 import io.quorate.sql.session.replication.SlotFunctions;
-import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.service.ClusterFunctions;
 import io.quorate.sql.session.service.SnapshotNames;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.system.PrivilegeFunctions;
 import io.quorate.sql.system.RelationSizes;
-import io.quorate.sql.system.StatementsView;
+import io.quorate.sql.system.SystemCatalog;
 import io.quorate.sql.system.pgcatalog.LargeObjectFamily;
-import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.system.trace.StatementsView;
 import io.quorate.sql.type.NetworkTypes;
-import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypedDatum;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.encoding.TypeText;
@@ -29,20 +26,25 @@ import io.quorate.sql.type.value.XidSnapshot;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.net.InetSocketAddress;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The functions that ask about the catalog, the cluster or the session's snapshot, found by their names.
 public final class CatalogCalls {
-    private final Services services;
+    private final SystemCatalog system;
+    private final ClusterFunctions cluster;
     private final SessionScope session;
     private final SlotFunctions slots;
 
-    public CatalogCalls(Services services, SessionScope session, SlotFunctions slots) {
+    public CatalogCalls(
+            SystemCatalog system,
+            ClusterFunctions cluster,
+            SessionScope session,
+            SlotFunctions slots) {
         this.slots = slots;
-        this.services = services;
+        this.system = system;
+        this.cluster = cluster;
         this.session = session;
     }
 
@@ -53,7 +55,7 @@ public final class CatalogCalls {
             InternalTransaction transaction) {
         Client client = session.login().client();
         return switch (function) {
-            case "quorate_txn_status" -> outcomeOf(String.valueOf(arguments[0]));
+            case "quorate_txn_status" -> cluster.outcomeOf(String.valueOf(arguments[0]));
             case "inet_client_addr" -> hostOf(client.address());
             case "inet_client_port" -> portOf(client.address());
             case "inet_server_addr" -> hostOf(client.serverAddress());
@@ -64,7 +66,7 @@ public final class CatalogCalls {
                             ? LargeObjectFamily.commentOf(
                                     withFreshSnapshot(transaction), schema, oid)
                             : overCatalog(function, arguments, schema);
-            case "pg_current_wal_lsn" -> services.changeLog().current();
+            case "pg_current_wal_lsn" -> cluster.changeLog().current();
             case "pg_logical_emit_message" -> slots.emit(arguments);
             case "pg_create_logical_replication_slot",
                     "pg_drop_replication_slot",
@@ -74,13 +76,13 @@ public final class CatalogCalls {
                     "pg_logical_slot_get_changes",
                     "pg_logical_slot_peek_changes" ->
                     slots.call(function, arguments);
-            case "pg_control_system" -> controlSystem();
-            case "pg_ls_tmpdir" -> temporaryFiles(arguments);
-            case "pg_postmaster_start_time" -> services.startMicros();
+            case "pg_control_system" -> cluster.controlSystem();
+            case "pg_ls_tmpdir" -> cluster.temporaryFiles(session.principal(), arguments);
+            case "pg_postmaster_start_time" -> cluster.startMicros();
             case "pg_current_snapshot" -> currentSnapshot(transaction);
             case "pg_export_snapshot" -> exportSnapshot(schema, transaction);
             case "pg_stat_statements_reset" -> {
-                StatementsView.reset(services.monitor(), session.principal(), arguments);
+                StatementsView.reset(cluster.monitor(), session.principal(), arguments);
                 yield "";
             }
             case "pg_reload_conf" -> {
@@ -117,37 +119,7 @@ public final class CatalogCalls {
 
     HistoryFunctions history(SystemContext context) {
         return new HistoryFunctions(
-                services.env(), services.meta().nodes(), Principal.of(context), context.warnings());
-    }
-
-    /// There is no control file, so only the identifier has a value.
-    private List<TypedDatum> controlSystem() {
-        return List.of(
-                new TypedDatum("pg_control_version", SqlType.INT4, null),
-                new TypedDatum("catalog_version_no", SqlType.INT4, null),
-                new TypedDatum("system_identifier", SqlType.INT8, services.systemIdentifier()),
-                new TypedDatum("pg_control_last_modified", SqlType.TIMESTAMPTZ, null));
-    }
-
-    /// The files to which this node's queries have spilled. As in PostgreSQL, both tablespaces have the same.
-    private Iterator<List<TypedDatum>> temporaryFiles(@Nullable Object[] arguments) {
-        if (!session.principal().hasPrivilegesOf(RoleDirectory.MONITOR)) {
-            throw Principal.refusal("permission denied for function pg_ls_tmpdir");
-        }
-        if (arguments.length > 0
-                && arguments[0] instanceof Long oid
-                && oid != Oids.DEFAULT_TABLESPACE
-                && oid != Oids.GLOBAL_TABLESPACE) {
-            throw new QuorateException(
-                    ErrorCode.UNDEFINED_OBJECT, "tablespace with OID " + oid + " does not exist");
-        }
-        return services.files().sizes().entrySet().stream()
-                .map(file ->
-                        List.of(
-                                new TypedDatum("name", SqlType.TEXT, file.getKey()),
-                                new TypedDatum("size", SqlType.INT8, file.getValue()),
-                                new TypedDatum("modification", SqlType.TIMESTAMPTZ, null)))
-                .iterator();
+                cluster.env(), cluster.meta().nodes(), Principal.of(context), context.warnings());
     }
 
     private @Nullable Object hostOf(@Nullable InetSocketAddress address) {
@@ -180,17 +152,14 @@ public final class CatalogCalls {
         List<String> searchPath = session.searchPath();
         if (PrivilegeFunctions.answers(function)) {
             return new PrivilegeFunctions(
-                            schema,
-                            services.catalogFunctions().names(schema, searchPath),
-                            session.principal())
+                            schema, system.names(schema, searchPath), session.principal())
                     .call(function, arguments);
         }
         if (RelationSizes.answers(function)) {
-            return new RelationSizes(services.regions(), schema, session.principal())
+            return new RelationSizes(cluster.regions(), schema, session.principal())
                     .call(function, arguments);
         }
-        return services.catalogFunctions()
-                .call(function, arguments, schema, searchPath, session.format());
+        return system.call(function, arguments, schema, searchPath, session.format());
     }
 
     /// As for a nested query, a plain INSERT must give up a snapshot that is only recent.
@@ -226,14 +195,5 @@ public final class CatalogCalls {
         }
         return SnapshotNames.identifier(
                 schema.databaseOid(), withFreshSnapshot(transaction).statement().readTimestamp());
-    }
-
-    /// What became of a transaction whose commit ended in 08007.
-    private String outcomeOf(String token) {
-        return switch (services.transactions().outcome(token, services.locks()::isRunning)) {
-            case COMMITTED -> "committed";
-            case ABORTED -> "aborted";
-            case IN_PROGRESS -> "in progress";
-        };
     }
 }

@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
@@ -28,9 +29,6 @@ import org.slf4j.LoggerFactory;
 /// connections; such a login is [confirmed][#confirm] once the node has caught up. Thread-safe.
 public final class Logins {
     private static final Logger log = LoggerFactory.getLogger(Logins.class);
-
-    /// 2000-01-01 in milliseconds since 1970.
-    private static final long EPOCH_MILLIS = 946_684_800_000L;
 
     private final Env env;
     private final SchemaManager schemas;
@@ -180,8 +178,8 @@ public final class Logins {
     private boolean isExpired(RoleDescriptor role) {
         String until = role.validUntil();
         return until != null
-                && (Long) TypeText.decode(SqlType.TIMESTAMPTZ, until, SessionFormat.DEFAULT) / 1000
-                        < env.clock().wallMillis() - EPOCH_MILLIS;
+                && (Long) TypeText.decode(SqlType.TIMESTAMPTZ, until, SessionFormat.DEFAULT)
+                        < DateTimes.fromWallMillis(env.clock().wallMillis());
     }
 
     private Schema roles() {

@@ -1,13 +1,16 @@
 package io.quorate.sql.session.service;
 
+import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.ddl.restore.History;
 import io.quorate.sql.function.datetime.DateTimeArithmetic;
 import io.quorate.sql.parse.ast.SystemTime;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.internal.ClusterClock;
@@ -52,7 +55,7 @@ public final class SnapshotNames {
 
     /// A time stands for the start of its millisecond. It is refused if the oracle's time was not the wall time then.
     public static Timestamp systemTime(
-            SystemTime time, SessionFormat format, Timestamp now, Services services) {
+            SystemTime time, SessionFormat format, Timestamp now, History past) {
         if (ORACLE_TIMESTAMP.matcher(time.text()).matches()) {
             long value = Long.parseLong(time.text());
             if (value > now.value()) {
@@ -66,7 +69,7 @@ public final class SnapshotNames {
         if (millis <= 0) {
             throw refused(time, "is before 1970");
         }
-        ClockHistory history = historyOf(services, now);
+        ClockHistory history = historyOf(past.schemas().env(), past.meta(), now);
         ClockHistory.Period skew = history.skewAt(millis);
         // An interval is true as long as the oracle's offset is the same at both of its ends.
         ClockHistory.Period origin = moment.isRelative() ? history.skewAt(now.millis()) : null;
@@ -87,9 +90,9 @@ public final class SnapshotNames {
     }
 
     /// Where the oracle keeps no history yet, only its present offset from this node's clock is known.
-    private static ClockHistory historyOf(Services services, Timestamp now) {
-        long wallMillis = services.env().clock().wallMillis();
-        ClusterClock clock = ClusterClock.of(services.meta());
+    private static ClockHistory historyOf(Env env, ClusterMeta meta, Timestamp now) {
+        long wallMillis = env.clock().wallMillis();
+        ClusterClock clock = ClusterClock.of(meta);
         if (clock == null) {
             return ClockHistory.EMPTY;
         }

@@ -1,4 +1,4 @@
-/// What sessions get from their node: shared services, workspaces and cancellation.
+/// What sessions get from their node: shared services, logins, workspaces and cancellation.
 @NullMarked
 package io.quorate.sql.session.service;
 

@@ -1,10 +1,12 @@
 package io.quorate.sql.session.setting;
 
+import io.quorate.sql.api.ClientLimits;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
-/// The read-only settings whose values only the program around the engine knows. Thread-safe.
+/// The settings whose values only the program around the engine knows. Thread-safe.
 public final class NodeSettings {
     private final Map<String, String> values =
             new ConcurrentHashMap<>(
@@ -18,6 +20,19 @@ public final class NodeSettings {
                             "ssl_key_file",
                             ""));
 
+    private final ClientLimits limits;
+    private final LogSettings log;
+
+    public NodeSettings(ClientLimits limits, LogSettings log) {
+        this.limits = limits;
+        this.log = log;
+    }
+
+    /// Returns this node's own value of a logging setting, or null if it has none.
+    public @Nullable String ownValue(String name) {
+        return log.ownValue(name);
+    }
+
     public void set(String name, String value) {
         if (values.replace(name, value) == null) {
             throw new IllegalArgumentException(name + " is not a setting of a node");
@@ -27,6 +42,8 @@ public final class NodeSettings {
     /// These settings together with those of one session.
     public Map<String, String> with(Map<String, String> ofSession) {
         Map<String, String> all = new HashMap<>(values);
+        all.put("max_connections", Integer.toString(limits.connectionsMax()));
+        all.put("superuser_reserved_connections", Integer.toString(limits.superuserConnections()));
         all.putAll(ofSession);
         return all;
     }

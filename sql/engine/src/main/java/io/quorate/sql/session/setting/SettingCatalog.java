@@ -3,7 +3,6 @@ package io.quorate.sql.session.setting;
 import static io.quorate.sql.session.setting.ValueRule.bool;
 import static io.quorate.sql.session.setting.ValueRule.oneOf;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.ddl.subscription.SubscriptionChanges;
@@ -12,11 +11,8 @@ import io.quorate.sql.session.setting.SettingDefinition.Effect;
 import io.quorate.sql.session.setting.ValueRule.Input;
 import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.trigram.Similarity;
+import io.quorate.sql.type.ResourceLines;
 import io.quorate.sql.type.datetime.Zones;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -64,7 +60,7 @@ final class SettingCatalog {
 
     /// The other settings of PostgreSQL's server, by name. They never change, so sessions keep no copy.
     static final Map<String, SettingDefinition> FIXED =
-            rows("fixed-settings.tsv").stream()
+            ResourceLines.table(SettingCatalog.class, "fixed-settings.tsv").stream()
                     .collect(
                             Collectors.toUnmodifiableMap(
                                     row -> row[0],
@@ -205,7 +201,8 @@ final class SettingCatalog {
         }
 
         ClusterSettings.ALL.values().forEach(this::add);
-        rows("settings-without-effect.tsv").forEach(row -> add(tuningSetting(row)));
+        ResourceLines.table(SettingCatalog.class, "settings-without-effect.tsv")
+                .forEach(row -> add(tuningSetting(row)));
     }
 
     private void applied(String name, String value, ValueRule rule) {
@@ -226,19 +223,6 @@ final class SettingCatalog {
 
     private void add(SettingDefinition definition) {
         definitions.put(definition.name().toLowerCase(Locale.ROOT), definition);
-    }
-
-    private static List<String[]> rows(String resource) {
-        try (InputStream in = SettingCatalog.class.getResourceAsStream(resource)) {
-            byte[] bytes = Check.present(in, "the jar holds its resources").readAllBytes();
-            return new String(bytes, StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .map(line -> line.split("\t"))
-                    .toList();
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(resource, unreadable);
-        }
     }
 
     private static SettingDefinition tuningSetting(String[] fields) {

@@ -1,14 +1,12 @@
 package io.quorate.sql.session.transaction;
 
 import io.quorate.common.env.Clock;
+import io.quorate.sql.type.datetime.DateTimes;
 import org.jspecify.annotations.Nullable;
 
 /// The times that SQL functions show, in microseconds since 2000-01-01 UTC.
 public final class SessionClock {
     private static final long MICROS_PER_MILLI = 1000;
-
-    /// 2000-01-01 in milliseconds since 1970.
-    private static final long EPOCH_MILLIS = 946_684_800_000L;
 
     private final Clock clock;
     private boolean hasTransactionTime;
@@ -34,7 +32,7 @@ public final class SessionClock {
         if (arrived != null) {
             return sentMicros + (clock.nanos() - arrived) / 1_000_000 * MICROS_PER_MILLI;
         }
-        return (clock.wallMillis() - EPOCH_MILLIS) * MICROS_PER_MILLI;
+        return DateTimes.fromWallMillis(clock.wallMillis());
     }
 
     /// Fixed when it is first asked for, usually while a statement is bound, so the literal `now` and the function agree.

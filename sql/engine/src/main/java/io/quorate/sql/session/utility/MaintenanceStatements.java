@@ -1,7 +1,9 @@
 package io.quorate.sql.session.utility;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Env;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionClient;
 import io.quorate.region.internal.maintenance.Compaction;
 import io.quorate.region.internal.maintenance.ReplicaCheck;
 import io.quorate.sql.algebra.OutputColumn;
@@ -9,17 +11,18 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.region.RegionListing;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.UtilityStatement;
-import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// ADMIN CHECK REPLICAS and ADMIN COMPACT. Neither locks a table, or changes what a query sees.
-final class MaintenanceStatements {
+record MaintenanceStatements(
+        Env env, ClusterMeta meta, RegionClient regions, SessionScope session) {
     static final List<OutputColumn> CHECK_COLUMNS =
             List.of(
                     OutputColumn.computed("region", SqlType.INT8),
@@ -28,19 +31,10 @@ final class MaintenanceStatements {
                             "nodes",
                             Check.present(SqlType.arrayOf(SqlType.INT4), "integers have arrays")));
 
-    private final Services services;
-    private final SessionScope session;
-
-    MaintenanceStatements(Services services, SessionScope session) {
-        this.services = services;
-        this.session = session;
-    }
-
     UtilityResult checkReplicas(UtilityStatement.CheckReplicas statement) {
         List<KeyRange> ranges = rangesOf(statement.table());
         List<@Nullable Object[]> rows = new ArrayList<>();
-        for (ReplicaCheck.Result result :
-                new ReplicaCheck(services.env(), false).run(services.regions(), ranges)) {
+        for (ReplicaCheck.Result result : new ReplicaCheck(env, false).run(regions, ranges)) {
             rows.add(
                     new @Nullable Object[] {
                         result.region().value(),
@@ -55,7 +49,7 @@ final class MaintenanceStatements {
 
     /// Returns the command tag.
     String compact(UtilityStatement.Compact statement) {
-        Compaction.run(services.env(), services.meta().nodes(), rangesOf(statement.table()));
+        Compaction.run(env, meta.nodes(), rangesOf(statement.table()));
         return "ADMIN COMPACT";
     }
 

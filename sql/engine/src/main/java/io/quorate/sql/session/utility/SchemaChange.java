@@ -32,6 +32,7 @@ import io.quorate.sql.ddl.DdlStatementSession;
 import io.quorate.sql.ddl.PastQuery;
 import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.schema.DdlLock;
+import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.CompiledPlan;
@@ -62,7 +63,7 @@ import io.quorate.sql.session.routine.SessionRoutines;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
-import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.service.UtilityServices;
 import io.quorate.sql.session.setting.SettingVersions;
 import io.quorate.sql.session.state.Activity;
 import io.quorate.sql.session.state.SessionScope;
@@ -82,7 +83,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The session as one DDL statement sees it. The queries and expressions of the statement run as its children.
 final class SchemaChange implements DdlStatementSession, JobSession {
-    private final Services services;
+    private final SchemaManager schemas;
+    private final UtilityServices.SchemaTools tools;
     private final SessionScope session;
     private final SessionRoutines routines;
     private final SessionTransaction transactions;
@@ -102,13 +104,15 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     private @Nullable RowStatement prepared;
 
     SchemaChange(
-            Services services,
+            SchemaManager schemas,
+            UtilityServices.SchemaTools tools,
             SessionScope session,
             SessionRoutines routines,
             RowPortals portals,
             SettingStatements settings,
             StatementContext parent) {
-        this.services = services;
+        this.schemas = schemas;
+        this.tools = tools;
         this.session = session;
         this.routines = routines;
         this.settings = settings;
@@ -295,7 +299,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public Execution run(StoredQuery query) {
-        return start(context -> services.binder().bindWithPrivileges(query, context));
+        return start(context -> tools.binder().bindWithPrivileges(query, context));
     }
 
     @Override
@@ -306,7 +310,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
                     parent, schema, prepared.planFor(schema), prepared.parameters());
         }
         return start(context ->
-                services.binder()
+                tools.binder()
                         .bindWithPrivileges(
                                 query,
                                 context,
@@ -354,7 +358,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
         Binder.Bound bound = recorded.result();
         CompiledPlan plan =
                 new CompiledPlan(
-                        services.planner().plan(bound.statement()),
+                        tools.planner().plan(bound.statement()),
                         bound.privileges(),
                         recorded.reads());
         return start(planner.authorize(plan), session.schema());
@@ -370,14 +374,14 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public long writerId() {
-        return ClusterFeature.WRITER_IDS.isActive(services.env())
+        return ClusterFeature.WRITER_IDS.isActive(schemas.env())
                 ? Types.xid(transactions.writerId().get(changes().transaction()).value())
                 : RowVersions.NO_WRITER;
     }
 
     @Override
     public Jobs jobs() {
-        return services.jobs();
+        return tools.jobs();
     }
 
     @Override
@@ -393,13 +397,13 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public void checkGenerated(ColumnDescriptor column, TableDescriptor table) {
-        services.binder().checkGenerated(column, table, bindContext());
+        tools.binder().checkGenerated(column, table, bindContext());
     }
 
     @Override
     public SqlType typeOfIndexed(
             Expression expression, boolean isPredicate, TableDescriptor table) {
-        return services.binder().bindOfIndex(expression, isPredicate, table, bindContext()).type();
+        return tools.binder().bindOfIndex(expression, isPredicate, table, bindContext()).type();
     }
 
     @Override
@@ -431,12 +435,12 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public boolean isVolatile(ColumnDescriptor column) {
-        return Exprs.isVolatile(services.binder().defaultOf(column, bindContext()));
+        return Exprs.isVolatile(tools.binder().defaultOf(column, bindContext()));
     }
 
     @Override
     public void checkDefault(ColumnDescriptor old, ColumnDescriptor column) {
-        services.binder().checkDefault(old, column, bindContext());
+        tools.binder().checkDefault(old, column, bindContext());
     }
 
     @Override
@@ -449,19 +453,18 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     @Override
     public ConversionPlan conversionPlan(
             TableDescriptor before, TableDescriptor after, Map<Integer, Expression> using) {
-        return services.planner()
-                .conversion(services.binder().conversion(before, after, using, bindContext()));
+        return tools.planner()
+                .conversion(tools.binder().conversion(before, after, using, bindContext()));
     }
 
     @Override
     public List<PlanNode.GeneratedColumn> generatedColumns(TableDescriptor table) {
-        return services.planner()
-                .computed(table, services.binder().generatedOf(table, bindContext()));
+        return tools.planner().computed(table, tools.binder().generatedOf(table, bindContext()));
     }
 
     @Override
     public Builds builds() {
-        return services.builds();
+        return tools.builds();
     }
 
     @Override
@@ -480,16 +483,15 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     private DefinitionBinder definitions(Schema schema, List<String> searchPath) {
-        SessionFormat format =
-                session.format().withNames(services.catalogFunctions().names(schema, searchPath));
-        return services.binder()
+        SessionFormat format = session.format().withNames(tools.system().names(schema, searchPath));
+        return tools.binder()
                 .definitions(new BindContext(schema, searchPath, format))
                 .forClusterVersion(clusterVersion());
     }
 
     @Override
     public @Nullable List<Boolean> updatable(ViewDescriptor view, Consumer<String> reason) {
-        return services.binder().updatable(view, bindContext(), reason);
+        return tools.binder().updatable(view, bindContext(), reason);
     }
 
     // The rest of the session.
@@ -533,7 +535,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     private int clusterVersion() {
-        return services.env().clusterVersion();
+        return schemas.env().clusterVersion();
     }
 
     @Override
@@ -543,17 +545,17 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public long newId() {
-        return services.schemas().newId();
+        return schemas.newId();
     }
 
     @Override
     public SequencePosition positionOf(SequenceDescriptor sequence) {
-        return services.sequences().position(sequence);
+        return tools.sequences().position(sequence);
     }
 
     @Override
     public RandomSource random() {
-        return services.env().random();
+        return schemas.env().random();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.ddl.PastQuery;
+import io.quorate.sql.ddl.restore.History;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.SystemTime;
 import io.quorate.sql.parse.ast.TableStatement;
@@ -17,7 +18,6 @@ import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementContext;
-import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.SnapshotNames;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
@@ -41,16 +41,16 @@ final class Snapshots {
             new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, true, false, 0);
 
     private final SessionScope session;
-    private final Services services;
+    private final History history;
     private final ActiveTransaction active;
     private final TransactionBlock block;
     private final VisibleSchema visibleSchema;
     private final TransactionStarter starter;
     private final RowPortals portals;
 
-    Snapshots(SessionScope session, Services services, RowPortals portals) {
+    Snapshots(SessionScope session, History history, RowPortals portals) {
         this.session = session;
-        this.services = services;
+        this.history = history;
         this.portals = portals;
         active = session.transactions().active();
         block = session.transactions().block();
@@ -133,7 +133,7 @@ final class Snapshots {
         Timestamp snapshot = timestampOf(asOf.time());
         return () -> {
             Catalog catalog = catalogAt(snapshot);
-            InternalTransaction reader = services.transactions().beginAt(READER, snapshot);
+            InternalTransaction reader = history.transactions().beginAt(READER, snapshot);
             reader.suspendAgeLimit();
             return new PastRows(
                     session.transactions(),
@@ -187,11 +187,11 @@ final class Snapshots {
     }
 
     Timestamp timestampOf(SystemTime time) {
-        return SnapshotNames.systemTime(time, session.format(), now(), services);
+        return SnapshotNames.systemTime(time, session.format(), now(), history);
     }
 
     private Timestamp now() {
-        InternalTransaction clock = services.transactions().begin(READER);
+        InternalTransaction clock = history.transactions().begin(READER);
         try {
             return clock.start();
         } finally {
@@ -200,9 +200,9 @@ final class Snapshots {
     }
 
     private Catalog catalogAt(Timestamp snapshot) {
-        InternalTransaction reader = services.transactions().beginAt(READER, snapshot);
+        InternalTransaction reader = history.transactions().beginAt(READER, snapshot);
         try {
-            Catalog catalog = services.schemas().catalogAt(reader, services.schemas().catalog());
+            Catalog catalog = history.schemas().catalogAt(reader, history.schemas().catalog());
             if (catalog.database(database()) == null) {
                 throw new QuorateException(
                         ErrorCode.INVALID_CATALOG_NAME,

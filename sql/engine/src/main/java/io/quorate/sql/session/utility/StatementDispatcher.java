@@ -16,7 +16,6 @@ import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.region.RegionListing;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.restore.Flashback;
-import io.quorate.sql.ddl.restore.History;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.subscription.SubscriptionChanges;
 import io.quorate.sql.parse.ast.DataStatement;
@@ -50,7 +49,7 @@ import io.quorate.sql.session.runner.SessionFunctions;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
-import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.service.UtilityServices;
 import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.setting.SettingVersions;
 import io.quorate.sql.session.state.SessionScope;
@@ -66,7 +65,7 @@ import org.jspecify.annotations.Nullable;
 /// Prepares any statement and makes its portal. One without a plan is a utility statement, and goes to the class of its
 /// family when it runs.
 public final class StatementDispatcher implements ClientStatements {
-    private final Services services;
+    private final UtilityServices services;
     private final SessionScope session;
     private final SessionTransaction transactions;
     private final SessionSequences sequences;
@@ -88,7 +87,7 @@ public final class StatementDispatcher implements ClientStatements {
     private final DdlAudit audit;
 
     public StatementDispatcher(
-            Services services,
+            UtilityServices services,
             SessionFunctions functions,
             RowPortals portals,
             CachedPlans cachedPlans,
@@ -106,7 +105,7 @@ public final class StatementDispatcher implements ClientStatements {
         planner = portals.planner();
         runner = portals.runner();
         settings = new SettingStatements(session, services.meta());
-        snapshots = new Snapshots(session, services, portals);
+        snapshots = new Snapshots(session, services.history(), portals);
         transactionStatements = new TransactionStatements(session, runner, settings, snapshots);
         cursors = new CursorStatements(session, portals, memory, openCursors);
         prepared = new PrepareStatements(session, planner, runner, named);
@@ -114,7 +113,7 @@ public final class StatementDispatcher implements ClientStatements {
         nodes =
                 new NodeStatements(
                         services.env(), services.meta(), services.schemas(), transactions);
-        copies = new CopyStatements(session, planner, runner, services.jobs());
+        copies = new CopyStatements(session, planner, runner, services.tools().jobs());
         calls = new CallStatements(functions, planner, runner);
         audit = DdlAudit.attach(services.logSettings(), session);
     }
@@ -345,21 +344,27 @@ public final class StatementDispatcher implements ClientStatements {
             case UtilityStatement.Fetch fetch -> cursors.fetch(fetch);
             case UtilityStatement.CloseCursor close -> done(cursors.close(close));
             case UtilityStatement.Vacuum vacuum ->
-                    done(new VacuumStatements(session, runner, services).run(vacuum));
+                    done(
+                            new VacuumStatements(
+                                            session,
+                                            runner,
+                                            services.statistics(),
+                                            services.schemas())
+                                    .run(vacuum));
             case UtilityStatement.CheckTables check ->
                     done(integrity(schemaChange(context)).check(check, context));
-            case UtilityStatement.CheckReplicas check ->
-                    new MaintenanceStatements(services, session).checkReplicas(check);
-            case UtilityStatement.Compact compact ->
-                    done(new MaintenanceStatements(services, session).compact(compact));
+            case UtilityStatement.CheckReplicas check -> maintenance().checkReplicas(check);
+            case UtilityStatement.Compact compact -> done(maintenance().compact(compact));
             case SessionStatement.ShowRegions show -> showRegions(show.table());
             case SessionStatement.ShowNodes _ -> nodes.show();
             case SessionStatement.ShowJobs _ ->
-                    JobStatements.show(services.jobs().registry(), session.principal());
+                    JobStatements.show(services.tools().jobs().registry(), session.principal());
             case SessionStatement.CancelJob cancel ->
                     done(
                             JobStatements.cancel(
-                                    services.jobs().registry(), session.principal(), cancel.job()));
+                                    services.tools().jobs().registry(),
+                                    session.principal(),
+                                    cancel.job()));
             case UtilityStatement.AlterNode alter -> done(nodes.alter(alter));
             case UtilityStatement.DrainNode drain -> done(nodes.drain(drain));
             case UtilityStatement.UpgradeCluster _ -> done(nodes.upgradeCluster(session));
@@ -400,13 +405,10 @@ public final class StatementDispatcher implements ClientStatements {
         }
         SystemTime time = statement.time();
         Timestamp at = time == null ? null : snapshots.timestampOf(time);
-        History history =
-                new History(
-                        services.transactions(),
-                        services.regions(),
-                        services.schemas(),
-                        services.meta());
-        String tag = runner.changeSchema(() -> new Flashback(history, ddl).run(statement, at));
+
+        String tag =
+                runner.changeSchema(
+                        () -> new Flashback(services.history(), ddl).run(statement, at));
         ddl.replanPendingChecks();
         return tag;
     }
@@ -435,7 +437,14 @@ public final class StatementDispatcher implements ClientStatements {
     }
 
     private SchemaChange schemaChange(StatementContext context) {
-        return new SchemaChange(services, session, routines, portals, settings, context);
+        return new SchemaChange(
+                services.schemas(),
+                services.tools(),
+                session,
+                routines,
+                portals,
+                settings,
+                context);
     }
 
     private SubscriptionChanges subscriptions(StatementContext context) {
@@ -447,8 +456,14 @@ public final class StatementDispatcher implements ClientStatements {
                 transactions.clock().nowMicros());
     }
 
+    private MaintenanceStatements maintenance() {
+        return new MaintenanceStatements(
+                services.env(), services.meta(), services.regions(), session);
+    }
+
     private IntegrityStatements integrity(SchemaChange ddl) {
-        return new IntegrityStatements(session, runner, services.binder(), services.planner(), ddl);
+        return new IntegrityStatements(
+                session, runner, services.tools().binder(), services.tools().planner(), ddl);
     }
 
     private ConcurrentStatements concurrent(SchemaChange ddl) {

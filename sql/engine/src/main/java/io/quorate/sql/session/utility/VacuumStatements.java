@@ -15,7 +15,6 @@ import io.quorate.sql.ddl.vector.VectorMaintenance;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.runner.StatementRunner;
-import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.TransactionStarter;
@@ -35,11 +34,15 @@ final class VacuumStatements {
     private final StatisticsKeeper statistics;
     private final SchemaManager schemas;
 
-    VacuumStatements(SessionScope session, StatementRunner runner, Services services) {
+    VacuumStatements(
+            SessionScope session,
+            StatementRunner runner,
+            StatisticsKeeper statistics,
+            SchemaManager schemas) {
         this.session = session;
         this.runner = runner;
-        statistics = services.statistics();
-        schemas = services.schemas();
+        this.statistics = statistics;
+        this.schemas = schemas;
         active = session.transactions().active();
         starter = session.transactions().starter();
         publisher = session.transactions().publisher();

@@ -10,6 +10,7 @@ import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.Types;
+import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.tso.api.Timestamp;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,9 +21,6 @@ import java.util.Set;
 /// `pg_locks`, for the whole cluster. As in PostgreSQL, a wait for a row lock shows as a wait for its holder's
 /// transaction.
 public final class LockFamily {
-    /// 2000-01-01 in milliseconds since 1970.
-    private static final long EPOCH_MILLIS = 946_684_800_000L;
-
     private LockFamily() {}
 
     public static void register(Contents contents) {
@@ -77,7 +75,7 @@ public final class LockFamily {
                             .set("database", databases.get(lock.session()))
                             .set("fastpath", lock.isLocal());
             if (!lock.isGranted()) {
-                row.set("waitstart", (lock.waitingSinceMillis() - EPOCH_MILLIS) * 1_000);
+                row.set("waitstart", DateTimes.fromWallMillis(lock.waitingSinceMillis()));
             }
             describe(lock.tag(), row);
         }

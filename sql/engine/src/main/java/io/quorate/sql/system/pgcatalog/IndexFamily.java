@@ -20,12 +20,12 @@ import io.quorate.sql.function.resolve.Operators;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.inverted.opclass.VectorClasses;
 import io.quorate.sql.system.view.Oids;
-import io.quorate.sql.system.view.Resources;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.TypeTable;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.NetworkTypes;
 import io.quorate.sql.type.RangeTypes;
+import io.quorate.sql.type.ResourceLines;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.value.Datums;
@@ -52,7 +52,7 @@ public final class IndexFamily {
         this.operators = operators;
         ExtensionTypes.ALL.forEach(
                 type -> operatorClasses.put((long) type.oid(), type.oid() + CLASS_OID_OFFSET));
-        for (String[] row : Resources.table("operator-classes.tsv")) {
+        for (String[] row : ResourceLines.table(TypeTable.class, "operator-classes.tsv")) {
             classesByName.put(row[1], Long.parseLong(row[0]));
             if (row[4].equals("t")) {
                 operatorClasses.put(Long.parseLong(row[3]), Long.parseLong(row[0]));
@@ -388,7 +388,7 @@ public final class IndexFamily {
                     .set("opcintype", type.oid())
                     .set("opcdefault", true);
         }
-        for (String[] row : Resources.table("operator-classes.tsv")) {
+        for (String[] row : ResourceLines.table(TypeTable.class, "operator-classes.tsv")) {
             rows.row()
                     .set("oid", Long.parseLong(row[0]))
                     .set("opcmethod", Oids.BTREE)
@@ -423,7 +423,7 @@ public final class IndexFamily {
                     .set("opfnamespace", Oids.PG_CATALOG)
                     .set("opfowner", Oids.SUPERUSER);
         }
-        for (String[] row : Resources.table("operator-families.tsv")) {
+        for (String[] row : ResourceLines.table(TypeTable.class, "operator-families.tsv")) {
             rows.row()
                     .set("oid", Long.parseLong(row[0]))
                     .set("opfmethod", Oids.BTREE)

@@ -9,11 +9,11 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.system.view.Oids;
-import io.quorate.sql.system.view.Resources;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Subjects;
 import io.quorate.sql.system.view.TypeTable;
 import io.quorate.sql.type.RangeTypes;
+import io.quorate.sql.type.ResourceLines;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import java.util.ArrayList;
@@ -221,7 +221,7 @@ public final class TypeFamily {
     }
 
     private void ranges(Schema schema, RowSet rows) {
-        for (String[] row : Resources.table("ranges.tsv")) {
+        for (String[] row : ResourceLines.table(TypeTable.class, "ranges.tsv")) {
             SqlType type = Check.present(Types.byName(row[1]), "ranges.tsv names range types");
             rows.row()
                     .set("rngtypid", type.oid())

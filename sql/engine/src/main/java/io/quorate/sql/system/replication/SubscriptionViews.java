@@ -11,13 +11,13 @@ import io.quorate.sql.catalog.dialect.Difference;
 import io.quorate.sql.ddl.subscription.SubscriptionProgress;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
 import io.quorate.sql.internal.replication.ConnectionString;
-import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,23 +72,11 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
     }
 
     public SystemView status() {
-        return new SystemView(
-                STATUS.oid(),
-                STATUS.schema(),
-                STATUS.name(),
-                STATUS.columns(),
-                (context, scan) ->
-                        RowSet.stream(
-                                STATUS,
-                                context,
-                                scan,
-                                rows ->
-                                        statesIn(context.schema())
-                                                .forEach(state ->
-                                                        describe(
-                                                                state,
-                                                                Principal.of(context),
-                                                                rows.row()))));
+        return STATUS.streamed((context, rows) -> {
+            for (State state : statesIn(context.schema())) {
+                describe(state, Principal.of(context), rows.row());
+            }
+        });
     }
 
     private void listSubscriptions(SystemContext context, RowSet rows) {
@@ -181,7 +169,9 @@ public record SubscriptionViews(NodeTransactions transactions, Clock clock) {
                     reader.isSuperuser() ? String.join("; ", state.unfollowed()) : HIDDEN);
         }
         if (progress != null) {
-            row.set("lag_seconds", progress.lagMicros(new SessionClock(clock).nowMicros()) / 1e6);
+            row.set(
+                    "lag_seconds",
+                    progress.lagMicros(DateTimes.fromWallMillis(clock.wallMillis())) / 1e6);
         }
         if (failure != null) {
             row.set("error_code", failure.sqlState())

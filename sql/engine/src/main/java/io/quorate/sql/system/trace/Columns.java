@@ -2,15 +2,12 @@ package io.quorate.sql.system.trace;
 
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.type.SqlType;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the columns of a view, and converts their values.
 final class Columns {
-    private static final long EPOCH_MILLIS = Instant.parse("2000-01-01T00:00:00Z").toEpochMilli();
-
     private final List<SystemColumn> columns = new ArrayList<>();
 
     Columns add(SqlType type, String... names) {
@@ -22,10 +19,6 @@ final class Columns {
 
     List<SystemColumn> list() {
         return List.copyOf(columns);
-    }
-
-    static long timestamp(long wallMillis) {
-        return (wallMillis - EPOCH_MILLIS) * 1_000;
     }
 
     /// To the microsecond.

@@ -1,7 +1,6 @@
 package io.quorate.sql.system.trace;
 
 import static io.quorate.sql.system.trace.Columns.millis;
-import static io.quorate.sql.system.trace.Columns.timestamp;
 import static io.quorate.sql.system.trace.Columns.unlessEmpty;
 import static io.quorate.sql.system.trace.Columns.unlessZero;
 
@@ -16,6 +15,7 @@ import io.quorate.sql.internal.trace.SlowStatement;
 import io.quorate.sql.monitor.StatementRecords;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.datetime.DateTimes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -116,7 +116,7 @@ public final class SlowStatementViews {
         String sqlState = statement.sqlState();
         return new @Nullable Object[] {
             statement.id(),
-            timestamp(statement.startMillis()),
+            DateTimes.fromWallMillis(statement.startMillis()),
             (long) statement.node(),
             (long) origin.processId(),
             origin.user(),
@@ -180,7 +180,7 @@ public final class SlowStatementViews {
             errors.sqlState(),
             ERROR_NAMES.get(errors.sqlState()),
             errors.count(),
-            timestamp(errors.lastMillis())
+            DateTimes.fromWallMillis(errors.lastMillis())
         };
     }
 

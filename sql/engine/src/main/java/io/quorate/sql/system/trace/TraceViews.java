@@ -1,7 +1,6 @@
 package io.quorate.sql.system.trace;
 
 import static io.quorate.sql.system.trace.Columns.millis;
-import static io.quorate.sql.system.trace.Columns.timestamp;
 import static io.quorate.sql.system.trace.Columns.unlessZero;
 
 import io.quorate.sql.access.Principal;
@@ -14,6 +13,7 @@ import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.monitor.StatementRecords;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.datetime.DateTimes;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +102,7 @@ public final class TraceViews {
         Entry root = trace.root();
         return new @Nullable Object[] {
             trace.id(),
-            timestamp(trace.startMillis()),
+            DateTimes.fromWallMillis(trace.startMillis()),
             (long) root.node(),
             (long) trace.origin().processId(),
             trace.origin().user(),

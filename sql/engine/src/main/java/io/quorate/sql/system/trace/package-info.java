@@ -1,4 +1,4 @@
-/// The views of slow statements, lock waits, errors and traces.
+/// The views of statements, lock waits, errors, traces and events.
 @NullMarked
 package io.quorate.sql.system.trace;
 

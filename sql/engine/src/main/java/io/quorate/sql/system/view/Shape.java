@@ -1,8 +1,11 @@
 package io.quorate.sql.system.view;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
+import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.dialect.PostgresVersion;
+import io.quorate.sql.type.ResourceLines;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import java.util.ArrayList;
@@ -10,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /// Name, oid and columns of a system relation, as the files `*.relations` list them.
 ///
@@ -27,6 +31,14 @@ public record Shape(
     public Shape(String schema, String name, long oid, boolean table, List<SystemColumn> columns) {
         this(schema, name, oid, table, List.copyOf(columns), new HashMap<>());
         columns.forEach(column -> positions.put(column.name(), positions.size()));
+    }
+
+    /// Returns a view of this shape, whose rows are computed at each scan.
+    public SystemView streamed(BiConsumer<SystemContext, RowSet> fill) {
+        SystemView.Rows rows =
+                (context, scan) ->
+                        RowSet.stream(this, context, scan, set -> fill.accept(context, set));
+        return new SystemView(oid, schema, name, columns, rows);
     }
 
     int positionOf(String column) {
@@ -62,7 +74,7 @@ public record Shape(
         List<Shape> shapes = new ArrayList<>();
         String[] head = {};
         List<SystemColumn> columns = new ArrayList<>();
-        for (String line : Resources.lines(file)) {
+        for (String line : ResourceLines.of(Shape.class, file)) {
             if (line.startsWith(" ")) {
                 for (String column : line.strip().split(", *")) {
                     columns.add(column(column));

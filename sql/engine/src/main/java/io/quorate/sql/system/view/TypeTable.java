@@ -3,6 +3,7 @@ package io.quorate.sql.system.view;
 import io.quorate.common.check.Check;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.RangeTypes;
+import io.quorate.sql.type.ResourceLines;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.Types;
@@ -40,7 +41,7 @@ public final class TypeTable {
             long analyze) {}
 
     public TypeTable() {
-        for (String[] row : Resources.table("types.tsv")) {
+        for (String[] row : ResourceLines.table(TypeTable.class, "types.tsv")) {
             byOid.put(
                     Integer.parseInt(row[0]),
                     new Entry(

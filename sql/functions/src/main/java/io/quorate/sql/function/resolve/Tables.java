@@ -9,15 +9,10 @@ import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.function.WindowFunction;
 import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.type.ResourceLines;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -38,18 +33,18 @@ final class Tables {
     Map<Integer, Routine> functions() {
         Map<Integer, Routine> functions = new LinkedHashMap<>();
         Map<Integer, Parameters> parameters = parameters();
-        List<String[]> rows = new ArrayList<>(rows("functions.tsv"));
-        rows.addAll(rows("further-functions.tsv"));
-        rows.addAll(rows("newer-functions.tsv"));
-        rows.addAll(rows("enum-functions.tsv"));
-        rows.addAll(rows("large-object-functions.tsv"));
-        rows.addAll(rows("monitoring-functions.tsv"));
-        rows.addAll(rows("range-functions.tsv"));
-        rows.addAll(rows("tsvector-functions.tsv"));
-        rows.addAll(rows("text-analysis-functions.tsv"));
-        rows.addAll(rows("network-functions.tsv"));
-        rows.addAll(rows("extension-functions.tsv"));
-        rows.addAll(rows("information-functions.tsv"));
+        List<String[]> rows = new ArrayList<>(ResourceLines.table(Tables.class, "functions.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "further-functions.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "newer-functions.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "enum-functions.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "large-object-functions.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "monitoring-functions.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "range-functions.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "tsvector-functions.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "text-analysis-functions.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "network-functions.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "extension-functions.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "information-functions.tsv"));
         for (String[] row : rows) {
             SqlFunction.Binding binding =
                     Check.present(registry.functionNamed(row[8]), "implemented: " + row[8]);
@@ -72,13 +67,15 @@ final class Tables {
     }
 
     static List<SupportFunction> supportFunctions() {
-        return rows("support-functions.tsv").stream().map(SupportFunction::of).toList();
+        return ResourceLines.table(Tables.class, "support-functions.tsv").stream()
+                .map(SupportFunction::of)
+                .toList();
     }
 
     /// `oid names defaults output`.
     private static Map<Integer, Parameters> parameters() {
         Map<Integer, Parameters> parameters = new LinkedHashMap<>();
-        for (String[] row : rows("parameters.tsv")) {
+        for (String[] row : ResourceLines.table(Tables.class, "parameters.tsv")) {
             parameters.put(
                     Integer.parseInt(row[0]),
                     new Parameters(
@@ -95,14 +92,14 @@ final class Tables {
     /// arguments.
     Map<Integer, Routine> aggregates() {
         Map<Integer, Routine> aggregates = new LinkedHashMap<>();
-        List<String[]> rows = new ArrayList<>(rows("aggregates.tsv"));
-        rows.addAll(rows("ordered-set-aggregates.tsv"));
-        rows.addAll(rows("newer-aggregates.tsv"));
-        rows.addAll(rows("enum-aggregates.tsv"));
-        rows.addAll(rows("json-aggregates.tsv"));
-        rows.addAll(rows("range-aggregates.tsv"));
-        rows.addAll(rows("network-aggregates.tsv"));
-        rows.addAll(rows("extension-aggregates.tsv"));
+        List<String[]> rows = new ArrayList<>(ResourceLines.table(Tables.class, "aggregates.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "ordered-set-aggregates.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "newer-aggregates.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "enum-aggregates.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "json-aggregates.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "range-aggregates.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "network-aggregates.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "extension-aggregates.tsv"));
         for (String[] row : rows) {
             AggregateFunction.Factory factory =
                     Check.present(registry.aggregateNamed(row[1]), "implemented: " + row[1]);
@@ -124,7 +121,7 @@ final class Tables {
     /// `oid name arguments result`.
     Map<Integer, Routine> windows() {
         Map<Integer, Routine> windows = new LinkedHashMap<>();
-        for (String[] row : rows("windows.tsv")) {
+        for (String[] row : ResourceLines.table(Tables.class, "windows.tsv")) {
             int oid = Integer.parseInt(row[0]);
             windows.put(oid, new WindowFunction(oid, row[1], types(row[2]), type(row[3])));
         }
@@ -134,13 +131,13 @@ final class Tables {
     /// `oid symbol left right result function commutator negator`.
     List<SqlOperator> operators(Map<Integer, Routine> functions) {
         List<SqlOperator> operators = new ArrayList<>();
-        List<String[]> rows = new ArrayList<>(rows("operators.tsv"));
-        rows.addAll(rows("enum-operators.tsv"));
-        rows.addAll(rows("range-operators.tsv"));
-        rows.addAll(rows("tsvector-operators.tsv"));
-        rows.addAll(rows("text-analysis-operators.tsv"));
-        rows.addAll(rows("network-operators.tsv"));
-        rows.addAll(rows("extension-operators.tsv"));
+        List<String[]> rows = new ArrayList<>(ResourceLines.table(Tables.class, "operators.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "enum-operators.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "range-operators.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "tsvector-operators.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "text-analysis-operators.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "network-operators.tsv"));
+        rows.addAll(ResourceLines.table(Tables.class, "extension-operators.tsv"));
         Map<String, String[]> byOid = new HashMap<>();
         rows.forEach(row -> byOid.put(row[0], row));
         for (String[] row : rows) {
@@ -186,22 +183,5 @@ final class Tables {
         @Nullable SqlType record = RowTypes.named(name);
         @Nullable SqlType type = record == null ? Types.byNameWithExtensions(name) : record;
         return Check.present(type, "the data files name known types: " + name);
-    }
-
-    private static List<String[]> rows(String resource) {
-        List<String[]> rows = new ArrayList<>();
-        try (InputStream in = Tables.class.getResourceAsStream(resource)) {
-            InputStream present = Check.present(in, "the jar holds its resources");
-            BufferedReader reader =
-                    new BufferedReader(new InputStreamReader(present, StandardCharsets.UTF_8));
-            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-                if (!line.startsWith("#")) {
-                    rows.add(line.split("\t"));
-                }
-            }
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(resource, unreadable);
-        }
-        return rows;
     }
 }

@@ -3,23 +3,16 @@ package io.quorate.sql.function.text;
 import static io.quorate.sql.function.registry.Args.longAt;
 import static io.quorate.sql.function.registry.Args.textAt;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.type.ResourceLines;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Padding, trimming, quoting and `format`.
@@ -27,7 +20,7 @@ public final class TextShapes {
     private final Set<String> quotedWords;
 
     private TextShapes() {
-        this.quotedWords = readQuotedWords();
+        this.quotedWords = Set.copyOf(ResourceLines.of(TextShapes.class, "quoted-words.txt"));
     }
 
     public static void register(Registry registry) {
@@ -118,17 +111,6 @@ public final class TextShapes {
         return doubled.indexOf('\\') < 0
                 ? "'" + doubled + "'"
                 : "E'" + doubled.replace("\\", "\\\\") + "'";
-    }
-
-    private static Set<String> readQuotedWords() {
-        try (InputStream in = TextShapes.class.getResourceAsStream("quoted-words.txt")) {
-            InputStream present = Check.present(in, "the jar holds its resources");
-            return new BufferedReader(new InputStreamReader(present, StandardCharsets.UTF_8))
-                    .lines()
-                    .collect(Collectors.toUnmodifiableSet());
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
     }
 
     /// `format('%s %2$I %-10L', …)`.

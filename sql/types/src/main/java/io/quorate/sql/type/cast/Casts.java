@@ -177,7 +177,7 @@ public final class Casts {
 
     private static Map<Pair, CastRow> readRows() {
         Map<Pair, CastRow> rows = new LinkedHashMap<>();
-        for (String line : ResourceLines.of("casts.tsv")) {
+        for (String line : ResourceLines.of(ResourceLines.class, "casts.tsv")) {
             String[] fields = line.split("\t");
             SqlType source =
                     Check.present(

@@ -53,6 +53,11 @@ public final class DateTimes {
         return date.toEpochDay() - EPOCH_DAYS;
     }
 
+    /// Converts milliseconds since 1970 to a timestamp.
+    public static long fromWallMillis(long millis) {
+        return (millis - EPOCH_SECONDS * 1_000) * 1_000;
+    }
+
     /// The date of a finite timestamp, as days.
     public static long dayOf(long micros) {
         return Math.floorDiv(micros, MICROS_PER_DAY);

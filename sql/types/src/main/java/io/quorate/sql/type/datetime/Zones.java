@@ -151,7 +151,7 @@ public final class Zones {
     /// All abbreviations with what they mean at an instant, by name.
     public static List<Clock> abbreviations(long utcMicros) {
         List<Clock> clocks = new ArrayList<>();
-        for (String line : ResourceLines.of(ABBREVIATIONS_FILE)) {
+        for (String line : ResourceLines.of(ResourceLines.class, ABBREVIATIONS_FILE)) {
             String[] fields = line.split("\t");
             NamedZone zone = Check.present(ABBREVIATIONS.get(fields[0]), "read from there");
             Clock clock = clock(fields[0], zone.rules(), utcMicros);
@@ -186,7 +186,7 @@ public final class Zones {
 
     private static Map<String, NamedZone> abbreviations() {
         Map<String, NamedZone> abbreviations = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        for (String line : ResourceLines.of(ABBREVIATIONS_FILE)) {
+        for (String line : ResourceLines.of(ResourceLines.class, ABBREVIATIONS_FILE)) {
             String[] fields = line.split("\t");
             ZoneId zone =
                     fields[1].indexOf('/') > 0

@@ -1,15 +1,14 @@
-package io.quorate.sql.system;
+package io.quorate.sql.system.trace;
 
 import io.quorate.common.metrics.Event;
 import io.quorate.sql.access.Principal;
-import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.monitor.ClusterEvents;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.type.SqlType;
-import java.time.Instant;
+import io.quorate.sql.type.datetime.DateTimes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// `quorate_internal.events`: the recent events of all nodes that answer.
 public final class EventsView {
     private static final long OID = 13_913;
-    private static final long EPOCH_MILLIS = Instant.parse("2000-01-01T00:00:00Z").toEpochMilli();
 
     private EventsView() {}
 
@@ -36,15 +34,12 @@ public final class EventsView {
     }
 
     private static List<@Nullable Object[]> rows(ClusterEvents events, SystemContext context) {
-        if (!Principal.of(context).hasPrivilegesOf(RoleDirectory.MONITOR)) {
-            throw Principal.refusal("permission denied for view events")
-                    .withHint("Superusers and members of pg_monitor may read it.");
-        }
+        Principal.of(context).requireMonitor("events");
         List<@Nullable Object[]> rows = new ArrayList<>();
         for (Event event : events.all()) {
             rows.add(
                     new Object[] {
-                        (event.wallMillis() - EPOCH_MILLIS) * 1000,
+                        DateTimes.fromWallMillis(event.wallMillis()),
                         (long) event.node(),
                         event.isWarning() ? "warning" : "info",
                         event.kind(),

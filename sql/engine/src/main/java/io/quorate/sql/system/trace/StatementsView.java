@@ -1,4 +1,4 @@
-package io.quorate.sql.system;
+package io.quorate.sql.system.trace;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
@@ -29,15 +29,8 @@ public final class StatementsView {
     private StatementsView() {}
 
     public static SystemView of(StatementMonitor monitor, PostgresVersion version) {
-        Shape shape =
-                new Shape(Schema.PG_CATALOG, "pg_stat_statements", 13_910, false, columns(version));
-        return new SystemView(
-                shape.oid(),
-                shape.schema(),
-                shape.name(),
-                shape.columns(),
-                (context, scan) ->
-                        RowSet.stream(shape, context, scan, rows -> fill(monitor, context, rows)));
+        return new Shape(Schema.PG_CATALOG, "pg_stat_statements", 13_910, false, columns(version))
+                .streamed((context, rows) -> fill(monitor, context, rows));
     }
 
     /// `pg_stat_statements_reset`.

@@ -1,0 +1,41 @@
+package io.quorate.sql.session.service;
+
+import io.quorate.common.env.Env;
+import io.quorate.region.api.RegionClient;
+import io.quorate.sql.bind.Binder;
+import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.DdlStatements;
+import io.quorate.sql.ddl.restore.History;
+import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.statistics.StatisticsKeeper;
+import io.quorate.sql.exec.backfill.Builds;
+import io.quorate.sql.internal.job.Jobs;
+import io.quorate.sql.internal.replication.Publisher;
+import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.sequence.Sequences;
+import io.quorate.sql.session.setting.LogSettings;
+import io.quorate.sql.system.SystemCatalog;
+import io.quorate.tso.api.ClusterMeta;
+
+/// What the statements without a plan need of their node: DDL, maintenance and administration.
+public record UtilityServices(
+        Env env,
+        ClusterMeta meta,
+        RegionClient regions,
+        SchemaManager schemas,
+        History history,
+        DdlExecutor ddl,
+        DdlStatements ddlStatements,
+        SchemaTools tools,
+        StatisticsKeeper statistics,
+        Publisher.Connector publishers,
+        LogSettings logSettings) {
+    /// Checks the expressions of a definition, and computes its rows and index entries.
+    public record SchemaTools(
+            Binder binder,
+            Planner planner,
+            SystemCatalog system,
+            Sequences sequences,
+            Jobs jobs,
+            Builds builds) {}
+}
