@@ -35,7 +35,14 @@
     <module>sql/executor</module>
     <module>sql/optimizer</module>
     <module>sql/ddl</module>
+    <module>sql/plpgsql</module>
+    <module>sql/feed</module>
+    <module>sql/system</module>
+    <module>sql/monitor</module>
     <module>sql/engine</module>
+    <module>sql/subscription</module>
+    <module>sql/backup</module>
+    <module>sql/assembly</module>
     <module>pgwire</module>
     <module>node</module>
     <module>tools</module>
@@ -135,6 +142,13 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-executor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-optimizer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-ddl</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-plpgsql</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-feed</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-system</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-monitor</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-subscription</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-pgwire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version></dependency>

@@ -8,12 +8,8 @@
     <version>0.5.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>quorate-sql</artifactId>
-  <description>Sessions, system catalogs, PL/pgSQL and backups; assembles the SQL engine.</description>
-
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
+  <artifactId>quorate-sql-engine</artifactId>
+  <description>Sessions, and the running of their statements.</description>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>
@@ -31,18 +27,9 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-executor</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-optimizer</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-ddl</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sim</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-plpgsql</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-feed</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-system</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-monitor</artifactId></dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution><goals><goal>test-jar</goal></goals></execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

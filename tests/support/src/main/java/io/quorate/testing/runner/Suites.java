@@ -19,7 +19,7 @@ final class Suites {
                     "tests/cluster",
                     "tests/sim",
                     "tests/clients",
-                    "sql/engine",
+                    "sql/assembly",
                     "tests/sqllogic",
                     "server");
 
