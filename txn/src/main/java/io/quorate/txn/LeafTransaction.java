@@ -27,7 +27,6 @@ final class LeafTransaction implements LeafTransactions.Leaf {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final Services services;
     private final PercolatorTransaction transaction;
     private final TransactionParts parts;
     private final @Nullable ReadSet lookups;
@@ -41,8 +40,6 @@ final class LeafTransaction implements LeafTransactions.Leaf {
     private record Mark(int writes, TransactionLocks.Mark locks) {}
 
     LeafTransaction(Services services, Seed seed) {
-        this.services = services;
-
         transaction = PercolatorTransaction.leaf(services, seed.options());
         parts = transaction.parts();
         Timestamp shared = seed.sharedSnapshot();
@@ -143,10 +140,5 @@ final class LeafTransaction implements LeafTransactions.Leaf {
         if (!sharesStart) {
             parts.locks().rollbackTo(seeded.locks(), parts.lifetime().startedAt(), _ -> {});
         }
-    }
-
-    @Override
-    public Timestamp lastSeen() {
-        return services.oracle().lastSeen();
     }
 }

@@ -32,7 +32,6 @@ public enum ClusterFeature {
     ANNOUNCED_ROWS(5, "an announcement of a schema version with its rows"),
     COMPUTED_ORDER(5, "a fragment that orders rows by a computed value"),
     LOCK_WAIT_OPTIONS(5, "a lock request that skips rows or renews its wait"),
-    ROUTINE_RUNS(5, "a forwarded routine without a time limit"),
     NEWER_QUERY_SYNTAX(5, "a definition with SQL/JSON, TABLESAMPLE, BY SOURCE, OLD or NEW"),
     HISTORY(5, "stored history"),
     DIRECTORY_CLAIMS(6, "a record of the data directory that holds a node"),

@@ -103,9 +103,6 @@ public interface LeafTransactions {
         /// The root may have gone on without the delta, so no statement counts. Releases the leaf's locks only if it drew its
         /// own start: otherwise the root may hold the same locks by now.
         void abandon();
-
-        /// The last timestamp that its node has drawn.
-        Timestamp lastSeen();
     }
 
     interface Whole {

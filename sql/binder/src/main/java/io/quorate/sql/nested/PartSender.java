@@ -1,14 +1,19 @@
 package io.quorate.sql.nested;
 
 import io.quorate.common.bytes.ByteSlice;
-import org.jspecify.annotations.Nullable;
 
 /// Sends parts of a procedure that commits to the node that leads their data. A *part* is a command, or some rounds of a loop, within one
 /// transaction. It runs in a leaf, and the gateway runs each COMMIT and ROLLBACK itself, so a part that is lost has had no effect.
 public interface PartSender {
-    /// @param state that the part has left; null if it has to run here
-    /// @param isUnsuited whether it came back because it needs the session or is too large
-    record Reply(@Nullable ByteSlice state, boolean isUnsuited) {}
+    sealed interface Reply {}
+
+    /// The part has run on another node, and has left this state.
+    record Ran(ByteSlice state) implements Reply {}
+
+    /// The part has had no effect, and has to run here.
+    ///
+    /// @param isUnsuited whether it needs the session or is too large
+    record Returned(boolean isUnsuited) implements Reply {}
 
     /// Whether a part could be sent now. The other methods require this.
     boolean isAvailable();

@@ -109,7 +109,7 @@ final class RemoteParts {
         try {
             reply =
                     state == null
-                            ? new PartSender.Reply(null, true)
+                            ? new PartSender.Returned(true)
                             : sender.send(procedure.source(), state);
         } catch (QuorateException error) {
             if (error.context() != null) {
@@ -118,12 +118,12 @@ final class RemoteParts {
             throw error;
         }
         // A part that has succeeded before may have taken a rare branch, and gets another chance.
-        refused.set(number, reply.isUnsuited() && !moved.get(number));
-        moved.set(number, reply.state() != null);
-        if (reply.state() == null) {
+        refused.set(number, reply.equals(new PartSender.Returned(true)) && !moved.get(number));
+        moved.set(number, reply instanceof PartSender.Ran);
+        if (!(reply instanceof PartSender.Ran(ByteSlice left))) {
             return null;
         }
-        Part.Outcome outcome = PartCodec.decodeOutcome(reply.state());
+        Part.Outcome outcome = PartCodec.decodeOutcome(left);
         activation.restore(outcome.variables());
         return outcome;
     }

@@ -1,6 +1,8 @@
 package io.quorate.sql.session;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.env.Network;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.LruMap;
 import io.quorate.region.internal.KnownRoutes;
@@ -13,7 +15,6 @@ import io.quorate.sql.session.forward.ForwardRequest;
 import io.quorate.sql.session.forward.ForwardWire;
 import io.quorate.sql.session.forward.ForwardingNode;
 import io.quorate.sql.session.forward.KeyLeaders;
-import io.quorate.sql.session.forward.RoutineWire;
 import io.quorate.sql.session.forward.SessionKey;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionLogin;
@@ -46,8 +47,8 @@ public final class Delegates implements AutoCloseable {
     private final IntSupplier processIds;
     private final AtomicInteger running = new AtomicInteger();
 
-    /// Looked up by key only.
-    private final Map<RoutineWire.RunId, RoutineRun> routineRuns = new ConcurrentHashMap<>();
+    /// The running requests, for their polls. Looked up by key only.
+    private final Map<ForwardRequest.Id, RunLease> leases = new ConcurrentHashMap<>();
 
     /// By their encoded [SessionKey], the least recently used first. Guarded by this, as the next.
     private final LruMap<ByteSlice, Deque<Delegate>> idle = LruMap.unbounded();
@@ -72,16 +73,14 @@ public final class Delegates implements AutoCloseable {
 
     /// Once the node has its schema.
     public void start() {
-        services.env().network().serve(ForwardWire.SERVICE, (_, request) -> run(request));
-        services.env().network().serve(ForwardWire.WITHIN_RELEASE, (_, request) -> run(request));
-        services.env()
-                .network()
-                .serve(
-                        RoutineWire.POLL,
-                        (_, poll) -> {
-                            RoutineRun run = routineRuns.get(poll.id());
-                            return run == null ? new RoutineWire.Progress(null) : run.poll(poll);
-                        });
+        Network network = services.env().network();
+        network.serve(ForwardWire.RUN, (_, request) -> run(request));
+        network.serve(
+                ForwardWire.POLL,
+                (_, poll) -> {
+                    RunLease lease = leases.get(poll.id());
+                    return lease == null ? ForwardWire.Progress.NONE : lease.poll(poll);
+                });
     }
 
     private ForwardReply run(ForwardRequest request) {
@@ -89,7 +88,7 @@ public final class Delegates implements AutoCloseable {
             Delegate delegate =
                     running.incrementAndGet() > RUNNING_MAX ? null : take(request.session());
             if (delegate == null || leaves == null || leaders == null) {
-                return ForwardReply.refusing(request, ForwardReply.Ending.FAILED);
+                return ForwardReply.declined(request.sequences());
             }
             boolean isSound = false;
             try {
@@ -112,22 +111,21 @@ public final class Delegates implements AutoCloseable {
             ForwardRequest request,
             LeafTransactions transactions,
             KeyLeaders routes) {
-        RoutineWire.Start start = request.routine();
-        if (start == null) {
-            return new DelegateRun(services.env(), transactions, routes, delegate, request, null)
-                    .run();
-        }
         SessionParts parts = delegate.parts();
-        RoutineRun routine = new RoutineRun(services.env(), parts.cancels());
-        Runnable endActing = parts.session().transactions().locks().actFor(start.id().processId());
-        parts.notices().sendTo(routine::add);
-        routineRuns.put(start.id(), routine);
+        RunLease lease = new RunLease(services.env(), parts.cancels(), request.isRoutineRun());
+        Runnable endActing = () -> {};
+        if (request.isRoutineRun()) {
+            endActing = parts.session().transactions().locks().actFor(request.id().processId());
+            parts.notices().sendTo(lease::add);
+        }
+        leases.put(request.id(), lease);
         try {
-            return new DelegateRun(services.env(), transactions, routes, delegate, request, routine)
-                    .run();
+            DelegateWork work =
+                    new DelegateWork(services.env(), transactions, routes, delegate, request, lease);
+            return new DelegateRun(request, delegate, routes, lease, work).run();
         } finally {
-            routineRuns.remove(start.id());
-            routine.end();
+            leases.remove(request.id());
+            lease.end();
             parts.notices().sendTo(null);
             endActing.run();
         }
@@ -140,7 +138,7 @@ public final class Delegates implements AutoCloseable {
         if (pooled != null || catalog == null) {
             return pooled;
         }
-        SessionKey key = SessionKey.decode(session);
+        SessionKey key = Codecs.decode(SessionKey.CODEC, session);
         try {
             RoleDescriptor role = RoleDirectory.find(catalog.schema(key.database()), key.role());
             return role == null

@@ -22,7 +22,7 @@ public final class Forwardability {
     private static final double ROWS_MAX = 10_000;
 
     /// So many runs stay on the gateway after a refusal.
-    private static final int RUNS_AFTER_REFUSAL = 16;
+    public static final int RUNS_AFTER_REFUSAL = 16;
 
     private final PhysicalPlan plan;
     private final boolean isSuited;

@@ -45,7 +45,6 @@ import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.parse.source.ParsedStatement;
 import io.quorate.sql.plan.PhysicalPlan;
-import io.quorate.sql.session.forward.ForwardReply.Result;
 import io.quorate.sql.session.portal.NamedPortal;
 import io.quorate.sql.session.portal.QueryPortal;
 import io.quorate.sql.session.portal.RowPortal;

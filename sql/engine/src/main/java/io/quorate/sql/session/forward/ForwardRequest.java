@@ -1,7 +1,6 @@
 package io.quorate.sql.session.forward;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.Added;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.codec.Tag;
 import io.quorate.sql.exec.NestedTables;
@@ -13,71 +12,70 @@ import io.quorate.txn.internal.LeafTransactions.Receipt;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Statements for a delegate to run one after the other.
+/// Asks a delegate to run these statements, one after the other, from this state of a session, and
+/// to commit if the scope is [Whole].
 ///
 /// @param session an encoded [SessionKey]
-/// @param limitMillis how long one statement may run
-/// @param hiddenRows the next number for a row without a primary key
-/// @param explain null unless a report is wanted in place of rows
-/// @param route null for a sibling leaf, and before cluster version 4
-/// @param transactionId of a leaf's root; null if it has none yet
-/// @param routine null unless it is a routine run
+/// @param clockMicros the gateway's `clock_timestamp()`
+/// @param limitMillis how long one statement may run; [#NO_LIMIT] in a routine run
+/// @param explain the format of a report that is wanted in place of rows
+/// @param routedBy absent for a sibling, which stays on its node
 public record ForwardRequest(
+        Id id,
         ByteSlice session,
         long schemaVersion,
         @Fixed long transactionMicros,
         @Fixed long statementMicros,
-        long limitMillis,
+        @Fixed long clockMicros,
         boolean holdsAdvisoryLocks,
-        int hiddenRows,
         SequenceState sequences,
         Scope scope,
+        long limitMillis,
         List<Call> calls,
         PlanReport.@Nullable Format explain,
-        @Added(1) @Nullable Route route,
-        @Added(2) @Nullable Timestamp transactionId,
-        @Added(3) RoutineWire.@Nullable Start routine) {
+        @Nullable RoutedBy routedBy) {
+    static final long NO_LIMIT = 0;
 
-    ForwardRequest asRoutineRun(RoutineWire.Start start) {
-        return new ForwardRequest(
-                session,
-                schemaVersion,
-                transactionMicros,
-                statementMicros,
-                limitMillis,
-                holdsAdvisoryLocks,
-                hiddenRows,
-                sequences,
-                scope,
-                calls,
-                explain,
-                route,
-                transactionId,
-                start);
+    public boolean isRoutineRun() {
+        return limitMillis == NO_LIMIT;
     }
 
-    /// Why the request was sent to this node: the gateway takes it for the leader of the key.
+    /// Names a request in its polls.
     ///
-    /// @param regionVersion of the borders that the gateway knows
-    public record Route(ByteSlice key, long regionVersion) {}
+    /// @param processId of the client's session
+    /// @param sentNanos by the gateway's clock
+    public record Id(@Fixed int processId, @Fixed long sentNanos) {}
 
-    /// The transaction that they run in.
+    /// The transaction that the statements run in.
     public sealed interface Scope {}
 
+    /// A leaf of the gateway's transaction.
+    ///
     /// @param hasSiblings whether it may use only the sequence values that it was given
-    /// @param hasChecks whether the transaction has deferred checks
+    /// @param hasChecks whether the root has deferred checks
+    /// @param hiddenRows the next number for a row without a primary key
+    /// @param transactionId of the root, if it has one yet
     @Tag(0)
-    public record InLeaf(ByteSlice seed, boolean hasSiblings, boolean hasChecks) implements Scope {}
+    public record InLeaf(
+            ByteSlice seed,
+            boolean hasSiblings,
+            boolean hasChecks,
+            int hiddenRows,
+            @Nullable Timestamp transactionId)
+            implements Scope {}
 
-    /// One statement that commits.
+    /// A transaction of one statement, which the delegate commits together with the receipt.
     @Tag(1)
     public record Whole(Receipt receipt, boolean isOptimistic) implements Scope {}
 
+    /// One statement.
+    ///
     /// @param values as [RowBytes] writes them
     /// @param columnTypes the oids that the gateway expects
     /// @param nested what the gateway expects its routines to use
     /// @param customRuns of the statement so far, which decide on its next plan
     public record Call(
+            Kind kind,
             String sql,
             List<@Fixed Integer> parameterTypes,
             ByteSlice values,
@@ -85,4 +83,19 @@ public record ForwardRequest(
             int rowsMax,
             NestedTables nested,
             CustomRuns customRuns) {}
+
+    public enum Kind {
+        /// A query or a change of rows.
+        PLANNED,
+        /// DO or CALL.
+        UTILITY,
+        /// A [part][io.quorate.sql.nested.PartSender] of a procedure. The call has the procedure's
+        /// source as its text and the state as its values. The result has the new state as its rows.
+        PART
+    }
+
+    /// Why the request was sent to this node: the gateway takes it for the leader of the key.
+    ///
+    /// @param regionVersion of the region boundaries that the gateway knows
+    public record RoutedBy(ByteSlice key, long regionVersion) {}
 }

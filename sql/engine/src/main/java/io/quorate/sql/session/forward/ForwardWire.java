@@ -1,97 +1,72 @@
 package io.quorate.sql.session.forward;
 
-import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
-import io.quorate.common.codec.RecordCodec;
 import io.quorate.common.codec.VersionRange;
-import io.quorate.common.env.Network;
+import io.quorate.common.env.Network.Service;
+import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.exec.NestedTables;
+import io.quorate.sql.session.forward.ForwardReply.Ran;
 import io.quorate.sql.session.forward.ForwardReply.Result;
 import io.quorate.sql.session.forward.ForwardRequest.Call;
 import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
+import java.util.List;
 
-/// The service of forwarded statements (docs/internals/rpc.md).
+/// The services of forwarding. Their names end in the release's newest cluster version, so no other
+/// release serves them, and each release may change their messages.
 public final class ForwardWire {
+    /// How long a gateway goes without a word from its delegate before it gives the request up.
+    public static final long SILENCE_NANOS = 2_000_000_000L;
 
-    /// After this long the gateway goes on without an answer.
-    public static final long CALL_NANOS = 2_000_000_000L;
+    /// The most bytes of writes and locks in the leaf of a routine run, with those of its root.
+    public static final int COMPLETE_LEAF_BYTES_MAX = 16 << 20;
 
+    // Most statements have no custom plan and no routine. Each of these then takes one byte.
     private static final Codec<CustomRuns> CUSTOM_RUNS =
-            Codecs.of(ForwardWire::putCustomRuns, ForwardWire::getCustomRuns);
-
+            Codecs.tagged(CustomRuns.class)
+                    .with(1, CustomRuns.class, runs -> runs.count() != 0, Codecs.of(CustomRuns.class))
+                    .with(0, CustomRuns.class, Codecs.of((_, _) -> {}, _ -> CustomRuns.NONE));
     private static final Codec<NestedTables> NESTED =
             Codecs.tagged(NestedTables.class)
-                    .with(
-                            1,
-                            NestedTables.class,
-                            NestedTables::ranStatements,
-                            Codecs.record(NestedTables.class).without("ranStatements", true))
+                    .with(1, NestedTables.class, NestedTables::ranStatements, Codecs.of(NestedTables.class))
                     .with(0, NestedTables.class, Codecs.of((_, _) -> {}, _ -> NestedTables.NONE));
 
     private static final Codec<Call> CALL =
             Codecs.record(Call.class).with("nested", NESTED).with("customRuns", CUSTOM_RUNS);
+    private static final Codec<Result> RESULT =
+            Codecs.record(Result.class).with("customRuns", CUSTOM_RUNS);
+    private static final Codec<Ran> RAN =
+            Codecs.record(Ran.class).with("results", Codecs.list(RESULT)).with("nested", NESTED);
 
-    private static final RecordCodec<ForwardReply> REPLY =
-            Codecs.record(ForwardReply.class)
-                    .with(
-                            "results",
-                            Codecs.list(
-                                    Codecs.record(Result.class).with("customRuns", CUSTOM_RUNS)));
+    /// A receipt holds a reply in this form too.
+    public static final Codec<ForwardReply> REPLY =
+            Codecs.tagged(ForwardReply.class).with(0, Ran.class, RAN);
 
-    /// Version 2 has the table locks.
-    private static final Codec<ForwardReply> REPLIES =
-            Codecs.tagged(ForwardReply.class)
-                    .with(
-                            1,
-                            ForwardReply.class,
-                            reply -> reply.tableLocks() == null,
-                            REPLY.without("tableLocks", null))
-                    .with(
-                            2,
-                            ForwardReply.class,
-                            REPLY.with("tableLocks", Codecs.list(NestedTables.Lock.class)));
-
-    public static final Network.Service<ForwardRequest, ForwardReply> SERVICE =
-            new Network.Service<>(
-                    "forward",
-                    Codecs.versioned(
-                            1,
-                            Codecs.record(ForwardRequest.class).with("calls", Codecs.list(CALL))),
-                    REPLIES);
-
-    /// Takes the place of [#SERVICE] during an upgrade. No other release serves this name, so a node that has just gone back to
-    /// one refuses the call even before the cluster map shows that.
-    public static final Network.Service<ForwardRequest, ForwardReply> WITHIN_RELEASE =
-            new Network.Service<>(
+    public static final Service<ForwardRequest, ForwardReply> RUN =
+            new Service<>(
                     "forward-" + VersionRange.SUPPORTED.newest(),
-                    SERVICE.requests(),
-                    SERVICE.replies());
+                    Codecs.record(ForwardRequest.class).with("calls", Codecs.list(CALL)),
+                    REPLY);
+
+    public static final Service<Poll, Progress> POLL =
+            new Service<>(
+                    "forward-poll-" + VersionRange.SUPPORTED.newest(),
+                    Codecs.of(Poll.class),
+                    Codecs.of(Progress.class));
 
     private ForwardWire() {}
 
-    /// For a receipt.
-    public static ByteSlice encode(ForwardReply reply) {
-        return Codecs.encode(REPLIES, reply);
+    /// @param noticesReceived how many the delegate can forget
+    public record Poll(ForwardRequest.Id id, long noticesReceived, boolean cancels) {}
+
+    public record Progress(boolean isRunning, Notices notices) {
+        /// The request has not arrived, or has ended.
+        public static final Progress NONE = new Progress(false, Notices.NONE);
     }
 
-    static ForwardReply decode(ByteSlice receipt) {
-        return SERVICE.replies().read(new ByteReader(receipt));
-    }
-
-    private static void putCustomRuns(CustomRuns runs, ByteWriter out) {
-        out.putVarLong(runs.count());
-        if (runs.count() != 0) {
-            out.putLong(Double.doubleToLongBits(runs.cost()));
-        }
-    }
-
-    private static CustomRuns getCustomRuns(ByteReader in) {
-        long count = in.getVarLong();
-        return count == 0
-                ? CustomRuns.NONE
-                : new CustomRuns(count, Double.longBitsToDouble(in.getLong()));
+    /// @param earlier how many notices of the request precede these
+    /// @param isFull whether the delegate waits for the next poll
+    public record Notices(long earlier, List<Notice> list, boolean isFull) {
+        public static final Notices NONE = new Notices(0, List.of(), false);
     }
 }

@@ -8,7 +8,9 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Trace;
 import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.region.api.RegionLocation;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
+import io.quorate.sql.session.runner.Fact;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.txn.internal.LeafTransactions;
@@ -22,8 +24,8 @@ public final class ForwardingNode {
     private static final long WAIT_NANOS_MIN = 2_000_000;
     private static final long WAIT_NANOS_MAX = 20_000_000;
 
-    /// No limit in practice: a [PolledCall] ends when its polls get no answer.
-    private static final long POLLED_CALL_NANOS = TimeUnit.DAYS.toNanos(365);
+    /// No limit in practice: a [DelegateCall] ends when its polls get no answer.
+    private static final long ROUTINE_RUN_NANOS = TimeUnit.DAYS.toNanos(365);
 
     private final Env env;
     private final @Nullable LeafTransactions leaves;
@@ -59,16 +61,23 @@ public final class ForwardingNode {
                 && meta.nodes().size() > 1;
     }
 
-    /// Whether the cluster map records a node with another release. It takes no statements from here: it would bind the text
-    /// again, and may lack its built-ins or give it another meaning. A hold hides a release's newest version, but not its oldest.
-    boolean runsOtherRelease(NodeId node) {
-        ClusterNodes members = isUpgrading() ? meta.membership() : null;
-        NodeRecord record = members == null ? null : members.map().nodes().get(node);
-        return record != null && record.versions().oldest() != VersionRange.SUPPORTED.oldest();
+    /// Returns the fact that says who leads a statement's keys.
+    Fact leaderOf(@Nullable Home home) {
+        if (home == null) {
+            return Fact.NO_SINGLE_LEADER;
+        }
+        if (home.node().equals(env.node())) {
+            return Fact.LED_HERE;
+        }
+        return runsOtherRelease(home.node()) ? Fact.LED_BY_OTHER_RELEASE : Fact.LED_BY_OTHER_NODE;
     }
 
-    private boolean isUpgrading() {
-        return env.clusterVersion() < VersionRange.SUPPORTED.newest();
+    /// Whether the cluster map records a node with another release. It takes no statements from here: it would bind the text
+    /// again, and may lack its built-ins or give it another meaning. A hold hides a release's newest version, but not its oldest.
+    private boolean runsOtherRelease(NodeId node) {
+        ClusterNodes members = meta.membership();
+        NodeRecord record = members == null ? null : members.map().nodes().get(node);
+        return record != null && record.versions().oldest() != VersionRange.SUPPORTED.oldest();
     }
 
     Env env() {
@@ -87,42 +96,40 @@ public final class ForwardingNode {
         return here.apply(request);
     }
 
-    CallResult<ForwardReply> call(Home home, ForwardRequest request) {
+    /// Calls the delegate, and keeps the route cache current.
+    ForwardReply call(Home home, ForwardRequest request) {
         long beganNanos = env.clock().nanos();
+        long timeoutNanos = request.isRoutineRun() ? ROUTINE_RUN_NANOS : ForwardWire.SILENCE_NANOS;
         Trace trace = Trace.current();
         trace.openSpan(env);
         CallResult<ForwardReply> result;
         try {
-            result =
-                    env.network()
-                            .call(
-                                    home.node(),
-                                    isUpgrading()
-                                            ? ForwardWire.WITHIN_RELEASE
-                                            : ForwardWire.SERVICE,
-                                    request,
-                                    request.routine() == null
-                                            ? ForwardWire.CALL_NANOS
-                                            : POLLED_CALL_NANOS);
+            result = env.network().call(home.node(), ForwardWire.RUN, request, timeoutNanos);
         } finally {
             trace.closeSpan(env, "forward", home.node());
         }
         if (result instanceof CallResult.Answered<ForwardReply>(ForwardReply reply)) {
             lastCallNanos = env.clock().nanos() - beganNanos;
-            if (reply.correction() != null) {
-                leaders().learn(reply.correction());
+            RegionLocation correction = reply.remains().correction();
+            if (correction != null) {
+                leaders().learn(correction);
             }
-        } else if (!Cancellation.isWanted()) {
+            return reply;
+        }
+        if (!Cancellation.isWanted()) {
             leaders().doubt(home);
         }
-        return result;
+        return result instanceof CallResult.NotSent
+                ? ForwardReply.declined(request.sequences())
+                : new ForwardReply.Unknown(ForwardReply.Remains.none(request.sequences()));
     }
 
-    /// @param statements how many ran on the other node
-    /// @param isReturned whether the next one has to run here
-    void count(int statements, boolean isReturned) {
+    void countForwarded(int statements) {
         forwarded.add(statements);
-        returned.add(isReturned ? 1 : 0);
+    }
+
+    void countReturned() {
+        returned.increment();
     }
 
     /// How long the next message of a pipeline is worth waiting for: about as long as another request would take.

@@ -104,7 +104,7 @@ public final class KeyLeaders {
     }
 
     /// On the delegate's node, once the statements have used their regions: the route that the gateway lacks, or null.
-    public @Nullable RegionLocation correctionOf(ForwardRequest.Route used) {
+    public @Nullable RegionLocation correctionOf(ForwardRequest.RoutedBy used) {
         RegionLocation route = routes.knownRoute(used.key());
         return route == null
                         || (self.equals(route.leader())

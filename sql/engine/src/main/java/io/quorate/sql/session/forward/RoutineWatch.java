@@ -5,6 +5,7 @@ import io.quorate.common.error.Restart;
 import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
+import io.quorate.sql.session.runner.Fact;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.state.NoticeQueue;
 import io.quorate.sql.session.state.SessionScope;
@@ -24,6 +25,9 @@ final class RoutineWatch {
     // amounts it takes one statement to justify that.
     private static final int KEYS_PER_STATEMENT = 1_024;
     static final int BYTES_PER_STATEMENT = 32 << 10;
+
+    /// A transaction with more writes and locks does not move, since its leaf needs room to grow.
+    static final int MOVED_BYTES_MAX = ForwardWire.COMPLETE_LEAF_BYTES_MAX / 2;
 
     /// A notice forces the decision. The statement then moves unless that costs more than so many statements.
     private static final int FORCED_COST_MAX = 32;
@@ -81,7 +85,7 @@ final class RoutineWatch {
         long cost = keys / KEYS_PER_STATEMENT + bytes / BYTES_PER_STATEMENT;
         boolean hasNotice = notices.queued() > noticesBefore;
         if ((hasNotice && cost > FORCED_COST_MAX)
-                || (hadTransaction && bytes > RoutineWire.LEAF_BYTES_MAX / 2)) {
+                || (hadTransaction && bytes > MOVED_BYTES_MAX)) {
             stop();
         } else if (hasNotice || statements > Math.max(cost, movesAtOnce ? 0 : STATEMENTS_MIN)) {
             decide();
@@ -91,9 +95,7 @@ final class RoutineWatch {
     private void decide() {
         Home home =
                 node.leaders().of(session.nestedTables().runs(), session.callsBeforeStatement());
-        if (home != null
-                && !home.node().equals(node.env().node())
-                && !node.runsOtherRelease(home.node())) {
+        if (node.leaderOf(home) == Fact.LED_BY_OTHER_NODE) {
             target = home;
             throw Restart.NEEDS_LEADER.error();
         }

@@ -25,8 +25,17 @@ public final class RowBytes {
         this.types = types;
     }
 
+    static boolean supports(List<SqlType> types) {
+        for (SqlType type : types) {
+            if (!supports(type)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// False for the types that cannot be stored, such as an anonymous record.
-    static boolean supports(SqlType type) {
+    private static boolean supports(SqlType type) {
         return switch (type.kind()) {
             case PSEUDO -> false;
             case RECORD ->

@@ -1,5 +1,7 @@
 package io.quorate.sql.session.runner;
 
+import java.util.Set;
+
 /// All that a [Route] depends on, apart from the plan.
 public enum Fact {
     // How the statement is run. Its caller notes these.
@@ -30,7 +32,7 @@ public enum Fact {
     CHANGES_SCHEMA,
     WRITES_TEMPORARY_TABLE,
 
-    // Where its keys are. The Forwarder notes one of the first three, unless forwarding is off.
+    // Where its keys are. ForwardingFacts notes one of the first four, unless forwarding is off.
 
     LED_HERE,
     LED_BY_OTHER_NODE,
@@ -42,8 +44,25 @@ public enum Fact {
     COMMIT_BOUND_TO_SESSION,
     /// The client has already sent further statements.
     PIPELINED,
+    /// The other node that leads its keys also leads nearly all of its pipeline, or a long first part.
+    PIPELINE_HAS_ONE_LEADER,
     /// It needs a timestamp, and the leader of its keys also leads the oracle.
     NEEDS_TIMESTAMP_FROM_LEADER,
+
+    // Whether it can be a routine run. ForwardingFacts notes these too.
+
+    /// The session and the statement allow a request whose tables are not known beforehand.
+    ALLOWS_ROUTINE_RUN,
+    /// Sending all of the transaction's writes and locks costs more than sending the latest.
+    LARGE_TRANSACTION,
+    /// The session's transaction is open or read-only, or the session gets its own notifications.
+    ROUTINES_NEED_ROOT,
+    /// A delegate has lately refused it, or it has been sent often enough.
+    CAME_BACK_LATELY,
+    /// It has begun on the gateway, under a watch.
+    IS_WATCHED,
+    /// Its routines have begun on the gateway. One other node leads their keys, and a move pays.
+    ROUTINES_LED_ELSEWHERE,
 
     // What earlier runs of the plan have shown.
 
@@ -59,5 +78,11 @@ public enum Fact {
     FORWARDING_FAILED,
     STALE_READ_FAILED,
     NEWEST_READ_FAILED,
-    LOCKING_AS_FETCHED_FAILED
+    LOCKING_AS_FETCHED_FAILED;
+
+    public void addIf(boolean holds, Set<Fact> facts) {
+        if (holds) {
+            facts.add(this);
+        }
+    }
 }

@@ -18,7 +18,7 @@ public record ForwardedResult(
         Iterator<@Nullable Object[]> rows,
         long affectedRows,
         @Nullable PlanReport explained)
-        implements StatementResult {
+        implements StatementResult, Forwarding.Attempt {
     public PlanReport report() {
         return Check.present(explained, "a report was asked for");
     }

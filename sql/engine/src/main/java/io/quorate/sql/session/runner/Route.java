@@ -11,20 +11,44 @@ import java.util.Set;
 public record Route(
         Choice<Place> place, Choice<View> view, Choice<Locks> locks, boolean commitsItself) {
 
+    /// More rows than these are unlikely to fit into a receipt.
+    private static final int RECEIPT_ROWS_MAX = 500;
+
     public record Choice<T extends Enum<T>>(T value, String reason) {
         public boolean is(T other) {
             return value == other;
         }
     }
 
+    /// Where a statement runs, and so which request is sent. The package `forward` defines the terms.
     public enum Place {
         GATEWAY,
+        /// On the gateway, until the statements of its routines show that it should move.
+        WATCHED,
         /// On the leader of its keys, in a leaf of the gateway's transaction.
         LEAF,
         /// On the leader of its keys, which also commits it.
         WHOLE,
-        /// Together with the statements that follow it, in one leaf or in sibling leaves.
-        PIPELINE
+        /// As [#LEAF], in a routine run.
+        ROUTINE_LEAF,
+        /// As [#WHOLE], in a routine run.
+        ROUTINE_WHOLE,
+        /// As [#LEAF], together with the statements that follow it.
+        PIPELINE,
+        /// On the gateway, at the same time as the statements that follow it, each in its own leaf.
+        SIBLINGS;
+
+        public boolean sendsRequest() {
+            return this != GATEWAY && this != WATCHED;
+        }
+
+        public boolean commitsOnDelegate() {
+            return this == WHOLE || this == ROUTINE_WHOLE;
+        }
+
+        public boolean isRoutineRun() {
+            return this == ROUTINE_LEAF || this == ROUTINE_WHOLE;
+        }
     }
 
     public enum View {
@@ -42,6 +66,8 @@ public record Route(
 
     public enum Locks {
         NONE,
+        /// The statement itself only reads, but the statements of its routines may lock rows.
+        IN_ROUTINES,
         /// As the statement reaches each row. It runs to its end before it returns a row, so it can restart.
         AT_ONCE,
         /// As the client fetches each row. A newer row is checked again by itself.
@@ -50,11 +76,14 @@ public record Route(
         AT_COMMIT
     }
 
-    /// In each of the three choices, the first rule that applies decides.
+    /// Chooses the route of a statement with a plan. In each of the three choices, the first rule
+    /// that applies decides.
     static Route choose(CompiledPlan plan, Set<Fact> facts) {
         Choice<Place> place = place(plan, facts);
         boolean commitsItself =
-                place.is(Place.WHOLE) || (place.is(Place.GATEWAY) && commitsOnGateway(plan, facts));
+                place.value().sendsRequest()
+                        ? place.value().commitsOnDelegate()
+                        : commitsOnGateway(plan, facts);
         return new Route(
                 place,
                 view(plan, facts, place.value(), commitsItself),
@@ -62,7 +91,71 @@ public record Route(
                 commitsItself);
     }
 
+    /// Chooses the route of a DO, a CALL or a part of a procedure. These have no plan, so only
+    /// running them shows their keys.
+    public static Route chooseForRoutine(Set<Fact> facts) {
+        Choice<Place> place =
+                facts.contains(Fact.ROUTINES_LED_ELSEWHERE)
+                        ? placeAfterMove(facts, true)
+                        : new Choice<>(
+                                mayMove(facts) ? Place.WATCHED : Place.GATEWAY,
+                                "its keys are not known beforehand");
+        return new Route(
+                place,
+                new Choice<>(View.STATEMENT, "each of its statements has its own route"),
+                facts.contains(Fact.OPTIMISTIC_MODE)
+                        ? new Choice<>(Locks.AT_COMMIT, "the session is optimistic")
+                        : new Choice<>(Locks.IN_ROUTINES, "it is a routine"),
+                place.value().commitsOnDelegate());
+    }
+
     private static Choice<Place> place(CompiledPlan plan, Set<Fact> facts) {
+        if (facts.contains(Fact.ROUTINES_LED_ELSEWHERE)) {
+            return placeAfterMove(facts, fitsReceipt(plan));
+        }
+        Choice<Place> byKeys = placeByKeys(plan, facts);
+        if (byKeys.is(Place.GATEWAY) && plan.mayRunVolatileRoutine() && mayMove(facts)) {
+            return new Choice<>(Place.WATCHED, byKeys.reason() + ", but its routines may move it");
+        }
+        if ((byKeys.is(Place.LEAF) || byKeys.is(Place.WHOLE))
+                && (facts.contains(Fact.ROUTINES_RUN_STATEMENTS) || plan.triggers().likelyWrite())
+                && facts.contains(Fact.ALLOWS_ROUTINE_RUN)
+                && !facts.contains(Fact.LARGE_TRANSACTION)) {
+            return routineRun(byKeys.is(Place.WHOLE) && fitsReceipt(plan), facts, byKeys.reason());
+        }
+        return byKeys;
+    }
+
+    /// Whether a routine that begins on the gateway is watched, and so may move.
+    public static boolean mayMove(Set<Fact> facts) {
+        return facts.contains(Fact.ALLOWS_ROUTINE_RUN)
+                && !facts.contains(Fact.LED_HERE)
+                && !facts.contains(Fact.CAME_BACK_LATELY)
+                && !facts.contains(Fact.IS_WATCHED);
+    }
+
+    private static Choice<Place> placeAfterMove(Set<Fact> facts, boolean fitsReceipt) {
+        if (!facts.contains(Fact.ALLOWS_ROUTINE_RUN)) {
+            return new Choice<>(Place.GATEWAY, "it depends on the session's state");
+        }
+        return routineRun(
+                fitsReceipt
+                        && facts.contains(Fact.STANDS_ALONE)
+                        && !facts.contains(Fact.COMMIT_BOUND_TO_SESSION),
+                facts,
+                "one other node leads the keys of its routines");
+    }
+
+    private static Choice<Place> routineRun(boolean couldCommit, Set<Fact> facts, String reason) {
+        boolean commits = couldCommit && !facts.contains(Fact.ROUTINES_NEED_ROOT);
+        return new Choice<>(commits ? Place.ROUTINE_WHOLE : Place.ROUTINE_LEAF, reason);
+    }
+
+    private static boolean fitsReceipt(CompiledPlan plan) {
+        return !plan.physical().returnsRows() || plan.physical().root().rows() <= RECEIPT_ROWS_MAX;
+    }
+
+    private static Choice<Place> placeByKeys(CompiledPlan plan, Set<Fact> facts) {
         if (facts.contains(Fact.FORWARDING_FAILED)) {
             return new Choice<>(Place.GATEWAY, "another node cannot run it");
         }
@@ -70,7 +163,11 @@ public record Route(
             return new Choice<>(Place.GATEWAY, "it depends on the session's state");
         }
         if (facts.contains(Fact.PIPELINED)) {
-            return new Choice<>(Place.PIPELINE, "more statements have arrived");
+            // Siblings share one snapshot, but each statement of a routine needs its own.
+            return facts.contains(Fact.PIPELINE_HAS_ONE_LEADER)
+                            || facts.contains(Fact.ROUTINES_RUN_STATEMENTS)
+                    ? new Choice<>(Place.PIPELINE, "more statements have arrived")
+                    : new Choice<>(Place.SIBLINGS, "their keys have no single other leader");
         }
         if (facts.contains(Fact.LED_HERE)) {
             return new Choice<>(Place.GATEWAY, "this node leads its keys");
@@ -135,7 +232,7 @@ public record Route(
         if (facts.contains(Fact.KEEPS_SNAPSHOT)) {
             return new Choice<>(View.KEPT, "its statements share one");
         }
-        if (place == Place.GATEWAY && readsNewest(plan, facts)) {
+        if (!place.sendsRequest() && readsNewest(plan, facts)) {
             return new Choice<>(View.NEWEST, "it reads one key");
         }
         if (facts.contains(Fact.HAS_FRESH_TIMESTAMP)) {
@@ -166,10 +263,13 @@ public record Route(
 
     private static Choice<Locks> locks(
             CompiledPlan plan, Set<Fact> facts, Place place, boolean commitsItself) {
-        if (!plan.physical().writes() && place != Place.WHOLE) {
-            return new Choice<>(Locks.NONE, "it only reads");
+        if (!plan.physical().writes() && !place.commitsOnDelegate()) {
+            return (plan.callsVolatileRoutine() || plan.forwardability().nested().writes())
+                            && !facts.contains(Fact.READ_ONLY)
+                    ? new Choice<>(Locks.IN_ROUTINES, "it calls a routine that may write")
+                    : new Choice<>(Locks.NONE, "it only reads");
         }
-        if (place == Place.GATEWAY
+        if (!place.sendsRequest()
                 && facts.contains(Fact.FETCHED_IN_PARTS)
                 && facts.contains(Fact.IN_BLOCK)
                 && !facts.contains(Fact.LOCKING_AS_FETCHED_FAILED)
@@ -184,7 +284,7 @@ public record Route(
         }
         // A routine reads later snapshots than the statement, and a commit checks only one.
         if (plan.mayRunVolatileRoutine()
-                || (place == Place.WHOLE && facts.contains(Fact.ROUTINES_RUN_STATEMENTS))) {
+                || (place.commitsOnDelegate() && facts.contains(Fact.ROUTINES_RUN_STATEMENTS))) {
             return new Choice<>(Locks.AT_ONCE, "it can run a trigger or a volatile routine");
         }
         if (!commitsItself) {
@@ -200,10 +300,11 @@ public record Route(
         return "%s (%s); %s (%s); %s (%s)"
                 .formatted(
                         switch (place.value()) {
-                            case GATEWAY -> "on the gateway";
-                            case LEAF -> "forwarded";
-                            case WHOLE -> "forwarded with its commit";
+                            case GATEWAY, WATCHED -> "on the gateway";
+                            case LEAF, ROUTINE_LEAF -> "forwarded";
+                            case WHOLE, ROUTINE_WHOLE -> "forwarded with its commit";
                             case PIPELINE -> "in a pipeline";
+                            case SIBLINGS -> "beside the next statements";
                         },
                         place.reason(),
                         switch (view.value()) {
@@ -216,6 +317,7 @@ public record Route(
                         view.reason(),
                         switch (locks.value()) {
                             case NONE -> "no row locks";
+                            case IN_ROUTINES -> "row locks in its routines";
                             case AT_ONCE -> "row locks at once";
                             case AS_FETCHED -> "row locks as fetched";
                             case AT_COMMIT -> "row locks at commit";

@@ -9,7 +9,6 @@ import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import java.util.EnumSet;
 import java.util.Set;
 
 /// Gathers the facts of a statement and its session for [Route#choose]. It decides nothing.
@@ -27,37 +26,25 @@ public record Router(SessionTransaction transactions, Env env) {
     private Set<Fact> factsOf(RowStatement statement, CompiledPlan plan) {
         ActiveTransaction active = transactions.active();
         TransactionBlock block = transactions.block();
-        Set<Fact> facts = EnumSet.copyOf(statement.facts());
-        add(facts, Fact.IN_BLOCK, block.isInBlock());
-        add(facts, Fact.IN_TRANSACTION, !block.isFresh() && !block.isAlone());
-        add(facts, Fact.READ_ONLY, active.isReadOnly());
-        add(
-                facts,
-                Fact.KEEPS_SNAPSHOT,
-                active.isolation() != Isolation.READ_COMMITTED
+        Set<Fact> facts = statement.copyFacts();
+        Fact.IN_BLOCK.addIf(block.isInBlock(), facts);
+        Fact.IN_TRANSACTION.addIf(!block.isFresh() && !block.isAlone(), facts);
+        Fact.READ_ONLY.addIf(active.isReadOnly(), facts);
+        Fact.KEEPS_SNAPSHOT.addIf(active.isolation() != Isolation.READ_COMMITTED
                         || active.readsPast()
-                        || block.level() == TransactionBlock.Level.READING_ROUTINE);
-        add(facts, Fact.MAY_READ_STALE, transactions.starter().mayReadStale());
-        add(facts, Fact.MAY_READ_NEWEST, transactions.starter().mayReadNewest());
-        add(facts, Fact.OPTIMISTIC_MODE, active.lockMode() == LockMode.OPTIMISTIC);
-        add(facts, Fact.CHANGES_SCHEMA, active.changesSchema());
+                        || block.level() == TransactionBlock.Level.READING_ROUTINE, facts);
+        Fact.MAY_READ_STALE.addIf(transactions.starter().mayReadStale(), facts);
+        Fact.MAY_READ_NEWEST.addIf(transactions.starter().mayReadNewest(), facts);
+        Fact.OPTIMISTIC_MODE.addIf(active.lockMode() == LockMode.OPTIMISTIC, facts);
+        Fact.CHANGES_SCHEMA.addIf(active.changesSchema(), facts);
         // The others matter only for a change that could commit by itself.
         if (facts.contains(Fact.STANDS_ALONE) && plan.physical().writes()) {
-            add(
-                    facts,
-                    Fact.CONTENDED,
-                    plan.contention().isContended() || !env.allows(Shortcut.OPTIMISTIC_FIRST));
-            add(facts, Fact.NEEDS_SESSION_TRANSACTION, plan.contention().needsSessionTransaction());
+            Fact.CONTENDED.addIf(plan.contention().isContended() || !env.allows(Shortcut.OPTIMISTIC_FIRST), facts);
+            Fact.NEEDS_SESSION_TRANSACTION.addIf(plan.contention().needsSessionTransaction(), facts);
             for (TableDescriptor table : plan.physical().changedTables()) {
-                add(facts, Fact.WRITES_TEMPORARY_TABLE, transactions.temporary().has(table));
+                Fact.WRITES_TEMPORARY_TABLE.addIf(transactions.temporary().has(table), facts);
             }
         }
         return facts;
-    }
-
-    private static void add(Set<Fact> facts, Fact fact, boolean holds) {
-        if (holds) {
-            facts.add(fact);
-        }
     }
 }

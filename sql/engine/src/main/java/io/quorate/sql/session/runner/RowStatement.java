@@ -22,6 +22,7 @@ public final class RowStatement {
     private int rowsMax;
     private boolean canRestart = true;
     private final Set<Fact> facts = EnumSet.noneOf(Fact.class);
+    private Set<Fact> forwardingFacts = Set.of();
     private @Nullable CompiledPlan plan;
     private @Nullable Schema plannedFor;
     private @Nullable Route route;
@@ -76,8 +77,17 @@ public final class RowStatement {
         return facts.contains(fact);
     }
 
-    Set<Fact> facts() {
-        return facts;
+    /// Replaces the facts that forwarding supplies, which change when the statement moves.
+    public void setForwardingFacts(Set<Fact> latest) {
+        forwardingFacts = latest;
+        routedFor = null;
+    }
+
+    /// Returns a new set with all facts of the statement.
+    Set<Fact> copyFacts() {
+        Set<Fact> all = EnumSet.copyOf(facts);
+        all.addAll(forwardingFacts);
+        return all;
     }
 
     /// Null unless it was chosen for this plan and all facts so far.
@@ -88,17 +98,6 @@ public final class RowStatement {
     void setRoute(CompiledPlan current, Route chosen) {
         routedFor = current;
         route = chosen;
-    }
-
-    /// Corrects the place of a statement that began on its gateway.
-    public void movedTo(Route.Place place) {
-        Route begun = lastRoute();
-        route =
-                new Route(
-                        new Route.Choice<>(place, "one other node leads the keys of its routines"),
-                        begun.view(),
-                        begun.locks(),
-                        place == Route.Place.WHOLE);
     }
 
     public Route lastRoute() {

@@ -114,8 +114,8 @@ public final class StatementRunner {
 
     /// The rest of [#run]. A statement begins again here after [Restart#NEEDS_LEADER].
     public StatementResult forwardOrRun(RowStatement statement, Forwarding forwarding) {
-        ForwardedResult forwarded = forwarding.run(visibleSchema.schema(), statement);
-        if (forwarded != null) {
+        if (forwarding.attempt(visibleSchema.schema(), statement)
+                instanceof ForwardedResult forwarded) {
             statement.ranBy(forwarded.plan());
             changedTables = forwarded.plan().physical().changedTables();
             return forwarded;
@@ -169,6 +169,7 @@ public final class StatementRunner {
                 }
                 statement.note(Fact.NEWEST_READ_FAILED);
             } else if (route.locks().is(Route.Locks.NONE)
+                    || route.locks().is(Route.Locks.IN_ROUTINES)
                     || route.locks().is(Route.Locks.AS_FETCHED)) {
                 StatementResult query = openQuery(statement);
                 if (query != null) {
@@ -185,8 +186,8 @@ public final class StatementRunner {
     public Route predict(RowStatement statement, Forwarding forwarding) {
         statement.noteIf(block.standsAlone(), Fact.STANDS_ALONE);
         Schema schema = visibleSchema.schema();
-        Route elsewhere = forwarding.predict(schema, statement);
-        return elsewhere != null ? elsewhere : route(statement, statement.planFor(schema));
+        return forwarding.predict(
+                schema, statement, () -> route(statement, statement.planFor(schema)));
     }
 
     private StatementResult change(RowStatement statement, boolean commitsItself) {
@@ -634,7 +635,7 @@ public final class StatementRunner {
     /// The route of a statement that the forwarder has left here. That is final, also if it gets another plan.
     Route route(RowStatement statement, CompiledPlan plan) {
         statement.noteIf(
-                !router.route(statement, plan).place().is(Route.Place.GATEWAY),
+                router.route(statement, plan).place().value().sendsRequest(),
                 Fact.FORWARDING_FAILED);
         return router.route(statement, plan);
     }

@@ -2,27 +2,29 @@ package io.quorate.sql.session.forward;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.common.env.Trace;
-import io.quorate.common.error.QuorateException;
-import io.quorate.common.error.Restart;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.exec.route.PlanKeys;
 import io.quorate.sql.nested.PartSender;
+import io.quorate.sql.session.forward.ForwardRequest.Call;
+import io.quorate.sql.session.forward.ForwardRequest.Kind;
 import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
+import io.quorate.sql.session.runner.Fact;
+import io.quorate.sql.session.runner.Route;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when the parts of a procedure leave the gateway, and sends them as routine runs. Each transaction finds its node anew. After a
-/// run has come back, the rest of its transaction stays here.
-final class PartForwarder implements PartSender {
+/// Finds the node for the parts of a procedure that commits, and sends them there. Each transaction
+/// finds its node anew. After a part has come back, the rest of its transaction stays here.
+final class ProcedureParts implements PartSender {
     private final ForwardingNode node;
     private final SessionScope session;
-    private final RoutineForwarder routines;
-    private final BooleanSupplier canDelegate;
+    private final ForwardingFacts facts;
+    private final RoutineRuns routines;
+    private final RequestSender sender;
 
     // Of the transaction's last command that used tables.
     private @Nullable Home home;
@@ -33,23 +35,23 @@ final class PartForwarder implements PartSender {
 
     private boolean isLedHere;
 
-    PartForwarder(
-            ForwardingNode node,
-            SessionScope session,
-            RoutineForwarder routines,
-            BooleanSupplier canDelegate) {
-        this.node = node;
-        this.session = session;
+    ProcedureParts(ForwardingFacts facts, RoutineRuns routines) {
+        this.facts = facts;
         this.routines = routines;
-        this.canDelegate = canDelegate;
+        node = facts.node();
+        session = facts.session();
+        sender = facts.sender();
     }
 
     @Override
     public boolean isAvailable() {
-        return !isLedHere
-                && !routines.isWatching()
-                && !routines.hasSent()
-                && canDelegate.getAsBoolean();
+        // Each command asks, so the facts of the session are read only where they matter.
+        Set<Fact> known = isLedHere ? Set.of(Fact.LED_HERE) : facts.ofPart();
+        if (known.contains(Fact.ALLOWS_ROUTINE_RUN)) {
+            Fact.IS_WATCHED.addIf(routines.isWatching(), known);
+            Fact.CAME_BACK_LATELY.addIf(routines.hasSent(), known);
+        }
+        return Route.mayMove(known);
     }
 
     @Override
@@ -57,19 +59,15 @@ final class PartForwarder implements PartSender {
         session.nestedTables().start();
         routines.startWatch(movesAtOnce);
         try {
-            command.run();
+            if (!routines.runUnlessMoved(command)) {
+                noteCommand(routines.undo());
+                return false;
+            }
             List<PlanKeys.Run> runs = session.nestedTables().runs();
             if (!runs.isEmpty()) {
                 noteCommand(node.leaders().of(runs, session.callsBeforeStatement()));
             }
             return true;
-        } catch (QuorateException error) {
-            if (Restart.of(error) != Restart.NEEDS_LEADER) {
-                throw error;
-            }
-            Trace.current().addRestart(node.env(), error);
-            noteCommand(routines.undo());
-            return false;
         } finally {
             session.nestedTables().clear();
             routines.keepHere();
@@ -84,15 +82,13 @@ final class PartForwarder implements PartSender {
 
     @Override
     public boolean shouldSendRounds(long stateBytes) {
-        if (home == null || node.runsOtherRelease(home.node())) {
-            return false;
-        }
-        isLedHere = home.node().equals(node.env().node());
+        Fact leader = node.leaderOf(home);
+        isLedHere = leader == Fact.LED_HERE;
         InternalTransaction open = session.transactions().active().current();
         long bytes = stateBytes + (open == null ? 0 : node.leaves().completeSeedBytes(open));
-        if (isLedHere
+        if (leader != Fact.LED_BY_OTHER_NODE
                 || commands <= bytes / RoutineWatch.BYTES_PER_STATEMENT
-                || bytes > RoutineWire.LEAF_BYTES_MAX / 2) {
+                || bytes > RoutineWatch.MOVED_BYTES_MAX) {
             return false;
         }
         commands = 0;
@@ -102,22 +98,25 @@ final class PartForwarder implements PartSender {
     @Override
     public Reply send(String source, ByteSlice state) {
         // The schema may have changed while the command began here.
-        if (!canDelegate.getAsBoolean()) {
-            return new Reply(null, false);
+        Set<Fact> known = facts.ofPart();
+        known.add(Fact.ROUTINES_LED_ELSEWHERE);
+        Route route = Route.chooseForRoutine(known);
+        if (!route.place().value().sendsRequest()) {
+            return new Returned(false);
         }
-        ForwardRequest.Call call =
-                new ForwardRequest.Call(
-                        source, List.of(), state, List.of(), 0, tables, CustomRuns.NONE);
+        routines.countSend();
+        Call call =
+                new Call(Kind.PART, source, List.of(), state, List.of(), 0, tables, CustomRuns.NONE);
         Home target = Check.present(home, "a command has shown the leader");
-        ForwardReply reply =
-                routines.send(
-                        RoutineWire.Kind.PART,
-                        new RoutineCall(call, null, false, target, session.schema(), null));
-        if (reply == null || reply.results().isEmpty()) {
-            return new Reply(null, reply != null && reply.ending() == ForwardReply.Ending.UNSUITED);
-        }
-        routines.endStatement();
-        return new Reply(reply.results().getFirst().rows(), false);
+        return switch (sender.sendOne(
+                new Candidate(call, null), session.schema(), route, target, null)) {
+            case ForwardReply.Ran ran -> {
+                routines.endStatement();
+                yield new Ran(ran.results().getFirst().rows());
+            }
+            case ForwardReply.Returned returned ->
+                    new Returned(returned.why() == ForwardReply.Refusal.UNSUITED);
+        };
     }
 
     void endTransaction() {

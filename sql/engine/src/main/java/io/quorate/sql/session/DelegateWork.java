@@ -1,0 +1,435 @@
+package io.quorate.sql.session;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Env;
+import io.quorate.common.error.Restart;
+import io.quorate.sql.api.Portal;
+import io.quorate.sql.api.Session.Notification;
+import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.NestedTables;
+import io.quorate.sql.exec.NestedTables.Lock;
+import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.nested.BodyRunner;
+import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.plan.explain.PlanReport;
+import io.quorate.sql.plpgsql.PlFunction;
+import io.quorate.sql.session.body.SessionBodies.Allowed;
+import io.quorate.sql.session.forward.ForwardReply.Result;
+import io.quorate.sql.session.forward.ForwardRequest;
+import io.quorate.sql.session.forward.ForwardRequest.Call;
+import io.quorate.sql.session.forward.ForwardRequest.InLeaf;
+import io.quorate.sql.session.forward.ForwardWire;
+import io.quorate.sql.session.forward.KeyLeaders;
+import io.quorate.sql.session.forward.KeyLeaders.Home;
+import io.quorate.sql.session.forward.RowBytes;
+import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
+import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.runner.Fact;
+import io.quorate.sql.session.runner.Forwarding;
+import io.quorate.sql.session.runner.RowStatement;
+import io.quorate.sql.session.runner.StatementContext;
+import io.quorate.sql.session.runner.StatementResult;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.ReadLocks;
+import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.WriterId;
+import io.quorate.sql.type.ObjectNames;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueSize;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.LeafTransactions;
+import io.quorate.txn.internal.LeafTransactions.Leaf;
+import io.quorate.txn.internal.LeafTransactions.Whole;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the statements of one request in the transaction that the request asks for. It throws
+/// [Restart#NEEDS_GATEWAY] for whatever a reply could not carry.
+final class DelegateWork {
+    /// Of the rows that go into a receipt, and again of its notices.
+    static final int RECEIPT_BYTES_MAX = 32 << 10;
+
+    /// Of the rows of all statements of a brief leaf, and again of their writes.
+    private static final int BRIEF_BYTES_MAX = 1 << 20;
+
+    /// Of the rows of a routine run in a leaf.
+    private static final int ROUTINE_ROW_BYTES_MAX = 4 << 20;
+
+    private final Env env;
+    private final LeafTransactions leaves;
+    private final KeyLeaders leaders;
+    private final Delegate delegate;
+    private final SessionParts parts;
+    private final SessionScope session;
+    private final SessionTransaction transactions;
+    private final ForwardRequest request;
+    private final RunLease lease;
+    private final boolean isRoutineRun;
+
+    // The transaction, once a statement has begun it. At most one is set.
+    private @Nullable Leaf leaf;
+    private @Nullable Whole whole;
+
+    private boolean isFirstCall = true;
+    private int rowBytesLeft;
+    private long nestedStatements;
+
+    /// The table locks of the running statement's own plan.
+    private List<Lock> plannedLocks = List.of();
+
+    /// Whether statements have run, and none has locked a row. The snapshot of the first then does for the next.
+    private boolean hasLockedNothing;
+
+    // For the reply, which describes them.
+    private final Set<Lock> tableLocks = new LinkedHashSet<>();
+    private NestedTables nestedTables = NestedTables.NONE;
+    private List<Notification> notifications = List.of();
+    private boolean isMisplaced;
+
+    DelegateWork(
+            Env env,
+            LeafTransactions leaves,
+            KeyLeaders leaders,
+            Delegate delegate,
+            ForwardRequest request,
+            RunLease lease) {
+        this.env = env;
+        this.leaves = leaves;
+        this.leaders = leaders;
+        this.delegate = delegate;
+        this.request = request;
+        this.lease = lease;
+        parts = delegate.parts();
+        session = parts.session();
+        transactions = session.transactions();
+        isRoutineRun = request.isRoutineRun();
+        int leafBytesMax = isRoutineRun ? ROUTINE_ROW_BYTES_MAX : BRIEF_BYTES_MAX;
+        rowBytesLeft = request.scope() instanceof InLeaf ? leafBytesMax : RECEIPT_BYTES_MAX;
+    }
+
+    /// Gives the delegate's session the state of the gateway's.
+    void takeOverSession() {
+        InLeaf scope = request.scope() instanceof InLeaf inLeaf ? inLeaf : null;
+        transactions.starter().delegateTo(this::begin);
+        ReadLocks.Role role = scope == null ? ReadLocks.Role.WHOLE : ReadLocks.Role.LEAF;
+        transactions.guard().readLocks().setRole(role);
+        transactions
+                .clock()
+                .follow(request.transactionMicros(), request.statementMicros(), request.clockMicros());
+        transactions.active().skipHiddenRowsTo(scope == null ? 0 : scope.hiddenRows());
+        transactions.captured().setLeaf(scope == null ? null : Restart.NEEDS_GATEWAY::error);
+        WriterId.Root root =
+                scope == null
+                        ? null
+                        : new WriterId.Root(scope.transactionId(), Restart.NEEDS_GATEWAY::error);
+        transactions.writerId().setRoot(root);
+        transactions.deferred().setPartial(scope != null && scope.hasChecks());
+        parts.functions().sequences().setMayDraw(!hasSiblings());
+        session.nestedTables().setListener(isRoutineRun ? _ -> refuseEarly() : null);
+    }
+
+    private InternalTransaction begin(TransactionOptions options) {
+        return switch (request.scope()) {
+            case InLeaf scope when isRoutineRun -> {
+                leaf = leaves.beginCompleteLeaf(scope.seed(), options.lockTimeoutMillis());
+                leaf.setWaitCheck(this::yieldUnreachedTables);
+                yield leaf.transaction();
+            }
+            case InLeaf scope -> {
+                leaf = leaves.beginLeaf(scope.seed());
+                yield leaf.transaction();
+            }
+            case ForwardRequest.Whole scope -> {
+                boolean hasRoutines =
+                        isRoutineRun || request.calls().getFirst().nested().ranStatements();
+                TransactionOptions own =
+                        new TransactionOptions(
+                                options.isolation(),
+                                scope.isOptimistic() ? LockMode.OPTIMISTIC : LockMode.PESSIMISTIC,
+                                options.readOnly(),
+                                scope.isOptimistic() && !hasRoutines,
+                                0);
+                whole = leaves.beginWhole(own, scope.receipt());
+                if (isRoutineRun) {
+                    whole.setLockTimeout(options.lockTimeoutMillis());
+                }
+                yield whole.transaction();
+            }
+        };
+    }
+
+    Result run(Call call) {
+        Result result =
+                switch (call.kind()) {
+                    case PLANNED -> runPlanned(call);
+                    case UTILITY -> runUtility(call);
+                    case PART -> runPart(call);
+                };
+        isFirstCall = false;
+        return result;
+    }
+
+    private Result runPart(Call call) {
+        beginStatement(call, List.of());
+        StatementContext context = parts.runner().beginUtility();
+        ByteSlice state;
+        try (BodyRunner callers = parts.bodies().enterProcedure(context, false);
+                BodyRunner body = parts.bodies().enterProcedure(context, false)) {
+            // PG_CONTEXT lists the procedure's callers, which only the gateway knows.
+            callers.describeBy(() -> {
+                throw Restart.NEEDS_GATEWAY.error();
+            });
+            state = PlFunction.runPart(call.sql(), call.values(), body);
+        }
+        return endUtility(call, 0, state);
+    }
+
+    private Result runUtility(Call call) {
+        int[] types = call.parameterTypes().stream().mapToInt(Integer::intValue).toArray();
+        StatementHandle handle = delegate.utilities().prepare(call.sql(), types);
+        RowBytes rows = new RowBytes(requireTypes(RowBytes.typesOf(handle), call.columnTypes()));
+        beginStatement(call, List.of());
+        try (Portal portal = delegate.utilities().portal(handle, valuesOf(call, handle))) {
+            portal.execute(0, row -> keep(row, rows));
+        }
+        return endUtility(call, rows.count(), rows.bytes());
+    }
+
+    private Result endUtility(Call call, int rowCount, ByteSlice rows) {
+        requireTransferable();
+        ByteSlice changes = endStatement(call, !transactions.deferred().isEmpty());
+        return new Result(0, rowCount, rows, ByteSlice.EMPTY, changes, CustomRuns.NONE, null);
+    }
+
+    private Result runPlanned(Call call) {
+        lease.limitStep(0);
+        StatementHandle handle = delegate.prepare(call);
+        @Nullable Object[] values = valuesOf(call, handle);
+        PlanReport.Format explain = request.explain();
+        Meter meter = explain == null ? null : new Meter(env.clock()::nanos);
+        RowStatement statement =
+                new RowStatement(
+                        schema -> parts.statements().planner().planOf(handle, values, schema),
+                        values,
+                        meter);
+        statement.noteIf(hasLockedNothing, Fact.HAS_FRESH_TIMESTAMP);
+        CustomRuns customRunsBefore = handle.choice().customRuns();
+        CompiledPlan plan = statement.planFor(session.schema());
+        RowBytes rows =
+                new RowBytes(requireTypes(RowBytes.typesOf(plan.physical()), call.columnTypes()));
+        // Planning does not count, or a plan that is slow to make would never reach the cache.
+        lease.limitStep(TimeUnit.MILLISECONDS.toNanos(request.limitMillis()));
+        DeferredChecks.Mark earlierChecks = transactions.deferred().mark();
+        beginStatement(call, plan.locks().all());
+        long affectedRows;
+        try (StatementResult result = parts.runner().run(statement, false, Forwarding.NONE)) {
+            // A query with more rows than the client fetches has to stay open.
+            int rowsMax =
+                    call.rowsMax() == 0 || call.rowsMax() == Integer.MAX_VALUE
+                            ? 0
+                            : call.rowsMax() + 1;
+            if (result.fetch(rowsMax, explain == null ? row -> keep(row, rows) : _ -> {})) {
+                throw Restart.NEEDS_GATEWAY.error();
+            }
+            affectedRows = result.affectedRows();
+        }
+        requireTransferable();
+        if (isFirstCall && request.routedBy() != null && plan.forwardability().keys().isEmpty()) {
+            Home home = leaders.of(session.nestedTables().runs(), session.callsBeforeStatement());
+            isMisplaced = home == null || !home.node().equals(env.node());
+        }
+        ByteSlice checks =
+                leaf == null ? ByteSlice.EMPTY : transactions.deferred().encodeSince(earlierChecks);
+        ByteSlice changes = endStatement(call, checks.length() > 0);
+        shareSnapshot(call, plan);
+        rowBytesLeft -= rows.length() + checks.length() + changes.length();
+        return new Result(
+                affectedRows,
+                rows.count(),
+                rows.bytes(),
+                checks,
+                changes,
+                handle.choice().customRuns().since(customRunsBefore),
+                explain == null
+                        ? null
+                        : PlanReport.of(
+                                Check.present(statement.lastPlan(), "it has run").physical(),
+                                explain,
+                                meter,
+                                // The gateway's temporary tables may hide names.
+                                delegate.hasTemporary() ? ObjectNames.NONE : session.format().names()));
+    }
+
+    /// Notes whether the next statement of a pipeline can do without a new timestamp.
+    private void shareSnapshot(Call call, CompiledPlan plan) {
+        InternalTransaction transaction = transactions.active().current();
+        hasLockedNothing =
+                (isFirstCall || hasLockedNothing)
+                        && transaction != null
+                        && (!plan.physical().writes() || transaction.isOptimistic())
+                        && !call.nested().ranStatements();
+        if (transaction != null && hasLockedNothing && isFirstCall && request.calls().size() > 1) {
+            // The snapshot that the later statements rely on. This one may have needed none.
+            transaction.statement().readTimestamp();
+        }
+    }
+
+    private static @Nullable Object[] valuesOf(Call call, StatementHandle handle) {
+        List<SqlType> types = requireTypes(handle.parameters(), call.parameterTypes());
+        return types.isEmpty()
+                ? handle.literals()
+                : handle.values(RowBytes.read(types, 1, call.values()).next());
+    }
+
+    private static List<SqlType> requireTypes(List<SqlType> types, List<Integer> expected) {
+        refuseIf(!RowBytes.oidsOf(types).equals(expected));
+        return types;
+    }
+
+    private void keep(@Nullable Object[] row, RowBytes rows) {
+        refuseIf(rows.length() + ValueSize.ofRow(row) > rowBytesLeft);
+        rows.add(row);
+    }
+
+    private void beginStatement(Call call, List<Lock> planned) {
+        plannedLocks = planned;
+        if (request.holdsAdvisoryLocks() && isFirstCall) {
+            transactions.locks().fenceRemote();
+        }
+        parts.bodies().allow(allowedFor(call));
+        session.nestedTables().start();
+    }
+
+    private Allowed allowedFor(Call call) {
+        if (delegate.hasTemporary()) {
+            return Allowed.NOTHING;
+        }
+        if (isRoutineRun) {
+            return Allowed.ALL;
+        }
+        // Siblings share one snapshot, but each statement of a routine needs its own.
+        return call.nested().ranStatements() && !hasSiblings()
+                ? Allowed.STATEMENTS
+                : Allowed.EXPRESSIONS;
+    }
+
+    private boolean hasSiblings() {
+        return request.scope() instanceof InLeaf scope && scope.hasSiblings();
+    }
+
+    /// Notes what the statement has used, and returns a leaf's changes to published tables.
+    private ByteSlice endStatement(Call call, boolean hasChecks) {
+        NestedTables nested = session.nestedTables().end();
+        nestedTables = isRoutineRun ? nested : NestedTables.NONE;
+        if (leaf != null) {
+            // The root of a brief leaf has locked, pinned and seeded just the tables that it expected.
+            refuseIf(!isRoutineRun && !nested.equals(call.nested()));
+            // No root has plans for the deferred checks of routines.
+            refuseIf(nested.ranStatements() && hasChecks);
+        }
+        if (request.scope() instanceof InLeaf) {
+            transactions
+                    .locks()
+                    .forEachTableLock(
+                            (table, mode) -> tableLocks.add(ReadLocks.asPlanned(table, mode)));
+        }
+        // Without writes there is no receipt, which would tell whether they were sent.
+        if (whole == null || !whole.transaction().hasWrites()) {
+            notifications = transactions.channels().unsent();
+            transactions.channels().rollbackTo(0);
+        }
+        return leaf == null ? ByteSlice.EMPTY : transactions.captured().takeEncoded();
+    }
+
+    /// Ends a routine run that waits for a row while another session wants a table that the run has not reached. The root has locked
+    /// that table in advance, so if that session holds the row, there would be a deadlock that PostgreSQL does not have.
+    private void yieldUnreachedTables() {
+        if (Stream.concat(
+                        plannedLocks.stream(), request.calls().getFirst().nested().locks().stream())
+                .anyMatch(lock -> transactions.locks().lacksContended(lock.tag(), lock.mode()))) {
+            throw Restart.NEEDS_GATEWAY.mark(SchemaPin.schemaChanged());
+        }
+    }
+
+    /// Ends a routine run as soon as it is certain to be refused. The search for triggers is linear, so it becomes ever rarer.
+    private void refuseEarly() {
+        requireSchemaOfRoot();
+        refuseIf(
+                leaf == null
+                        ? Long.bitCount(++nestedStatements) == 1 && transactions.deferred().hasTriggers()
+                        : isLeafTooLarge() || !transactions.deferred().isEmpty());
+    }
+
+    /// Throws if the statement has left anything that a reply cannot carry, or ran under another schema.
+    private void requireTransferable() {
+        requireSchemaOfRoot();
+        boolean hasMessages =
+                !parts.notices().take().isEmpty() || transactions.channels().mark() > 0;
+        refuseIf(isRoutineRun ? parts.cursors().hasDeclared() : hasMessages);
+        refuseIf(transactions.deferred().hasTriggers() || isLeafTooLarge());
+    }
+
+    private static void refuseIf(boolean needsGateway) {
+        if (needsGateway) {
+            throw Restart.NEEDS_GATEWAY.error();
+        }
+    }
+
+    private void requireSchemaOfRoot() {
+        if (lacksSchemaOfRoot()) {
+            throw Restart.NEEDS_GATEWAY.mark(SchemaPin.schemaChanged());
+        }
+    }
+
+    /// A routine run follows schema changes as any session does, unless its root keeps a snapshot. A root checks the relations afterwards.
+    boolean lacksSchemaOfRoot() {
+        boolean followsChanges =
+                isRoutineRun
+                        && (request.scope() instanceof ForwardRequest.Whole
+                                || transactions.active().isolation() == Isolation.READ_COMMITTED);
+        return !followsChanges && session.schema().version() != request.schemaVersion();
+    }
+
+    private boolean isLeafTooLarge() {
+        int bytesMax = isRoutineRun ? ForwardWire.COMPLETE_LEAF_BYTES_MAX : BRIEF_BYTES_MAX;
+        return leaf != null && leaf.bytes() > bytesMax;
+    }
+
+    /// Whether the rows of a pipeline have used half of their room.
+    boolean isHalfFull() {
+        return rowBytesLeft < BRIEF_BYTES_MAX / 2;
+    }
+
+    @Nullable Leaf leaf() {
+        return leaf;
+    }
+
+    @Nullable Whole whole() {
+        return whole;
+    }
+
+    List<Lock> tableLocks() {
+        return List.copyOf(tableLocks);
+    }
+
+    NestedTables nestedTables() {
+        return nestedTables;
+    }
+
+    List<Notification> notifications() {
+        return notifications;
+    }
+
+    boolean isMisplaced() {
+        return isMisplaced;
+    }
+}
