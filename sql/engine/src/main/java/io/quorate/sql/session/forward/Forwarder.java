@@ -82,7 +82,6 @@ public final class Forwarder implements TransactionListener {
             while (true) {
                 Set<Fact> known =
                         routines.withHistory(facts.ofRoutine(invocation, null, standsAlone), handle);
-                session.nestedTables().start();
                 routines.beginHere(handle, Route.chooseForRoutine(known), known);
                 if (routines.runUnlessMoved(() -> rows.addAll(here.get()))) {
                     if (routines.isWatching()) {

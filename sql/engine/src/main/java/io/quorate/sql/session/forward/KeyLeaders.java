@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the node that leads a statement's keys in the route cache, and keeps that cache current for a gateway that only forwards.
-/// A wrong answer costs round trips, no more.
+/// A wrong answer costs round trips, no more: the delegate still runs the statement, and its reply corrects the cache.
 public final class KeyLeaders {
     /// So many regions of a range stand for all.
     private static final int REGIONS_MAX = 64;

@@ -13,6 +13,7 @@ import io.quorate.sql.session.runner.Fact;
 import io.quorate.sql.session.runner.Route;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.txn.internal.InternalTransaction;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -46,17 +47,14 @@ final class ProcedureParts implements PartSender {
     @Override
     public boolean isAvailable() {
         // Each command asks, so the facts of the session are read only where they matter.
-        Set<Fact> known = isLedHere ? Set.of(Fact.LED_HERE) : facts.ofPart();
-        if (known.contains(Fact.ALLOWS_ROUTINE_RUN)) {
-            Fact.IS_WATCHED.addIf(routines.isWatching(), known);
-            Fact.CAME_BACK_LATELY.addIf(routines.hasSent(), known);
-        }
+        Set<Fact> known = isLedHere ? EnumSet.of(Fact.LED_HERE) : facts.ofPart();
+        Fact.IS_WATCHED.addIf(routines.isWatching(), known);
+        Fact.CAME_BACK_LATELY.addIf(routines.hasSent(), known);
         return Route.mayMove(known);
     }
 
     @Override
     public boolean runUnlessMoved(Runnable command, boolean movesAtOnce) {
-        session.nestedTables().start();
         routines.startWatch(movesAtOnce);
         try {
             if (!routines.runUnlessMoved(command)) {

@@ -87,20 +87,23 @@ final class RequestSender {
                         : runInLeaf(batch, home, explain, call);
         sequences.continueFrom(reply.remains().sequences(), batch.schema());
         batch.learnFrom(reply);
-        if (!(reply instanceof Returned) || Cancellation.isWanted()) {
-            call.relay(reply.remains().notices());
-        }
         return switch (reply) {
             case Ran ran -> {
                 accept(ran);
+                call.relay(ran.remains().notices());
                 yield ran;
             }
             case Failed failed -> {
                 node.countForwarded(1);
+                call.relay(failed.remains().notices());
                 throw failed.error().toException();
             }
             case Returned returned -> {
                 node.countReturned();
+                if (Cancellation.isWanted()) {
+                    // No second run will raise them.
+                    call.relay(returned.remains().notices());
+                }
                 call.throwIfInterrupted();
                 notices.expectRepetition();
                 yield returned;

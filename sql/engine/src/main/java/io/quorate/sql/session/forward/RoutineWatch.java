@@ -71,6 +71,7 @@ final class RoutineWatch {
         mark = transactions.undo().mark(UndoLog.Scope.MOVE);
         restoreSequences = sequences.restartPoint();
         notices.holdTentatively(this::stop);
+        session.nestedTables().start();
         session.nestedTables().setListener(this::beforeStatement);
     }
 

@@ -10,6 +10,8 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SqlConversation;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// A session on one simulated node, which the test's thread drives.
@@ -32,7 +34,7 @@ final class NodeClient {
 
     /// All values, joined by spaces.
     String run(String statement) {
-        return world.call(env, () -> text(statement));
+        return world.call(env, () -> text(sql.execute(statement)));
     }
 
     QuorateException errorOf(String statement) {
@@ -42,13 +44,22 @@ final class NodeClient {
 
     /// Gives the values, or the SQLSTATE of an error.
     Promise<String> start(String statement) {
+        return start(() -> sql.execute(statement));
+    }
+
+    /// As [#start(String)], with the values of all statements of a pipeline.
+    Promise<String> startPipeline(List<String> statements) {
+        return start(() -> sql.pipeline(statements).stream().flatMap(List::stream).toList());
+    }
+
+    private Promise<String> start(Supplier<List<Object[]>> rows) {
         Promise<String> result = new Promise<>();
         env.tasks()
                 .start(
                         "client",
                         () -> {
                             try {
-                                result.complete(text(statement));
+                                result.complete(text(rows.get()));
                             } catch (QuorateException error) {
                                 result.complete(error.sqlState());
                             }
@@ -60,8 +71,8 @@ final class NodeClient {
         return world.call(env, sql::roundTrips);
     }
 
-    private String text(String statement) {
-        return sql.execute(statement).stream()
+    private static String text(List<Object[]> rows) {
+        return rows.stream()
                 .flatMap(Arrays::stream)
                 .map(String::valueOf)
                 .collect(Collectors.joining(" "));

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RoutesTest {
     private final Shop shop = Shop.empty(Placement.FAR);
+    private int functions;
 
     RoutesTest() {
         shop.ask("CREATE TABLE t (id int PRIMARY KEY, v int)");
@@ -83,6 +84,63 @@ class RoutesTest {
         assertThat(routeOf("EXPLAIN VERBOSE " + sql)).startsWith("Route: forwarded");
         assertThat(routeOf("EXPLAIN ANALYZE VERBOSE " + sql))
                 .startsWith("Route: on the gateway (another node cannot run it)");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    SELECT 1    | forwarded with its commit; statement snapshot; row locks at once
+                    BEGIN       | forwarded; statement snapshot; row locks in its routines
+                    LISTEN news | forwarded; statement snapshot; row locks in its routines
+                    """)
+    void aFunctionThatUpdatesRunsWhereExplainSays(String before, String choices) {
+        String call = defineBump();
+        shop.ask(before);
+        shop.ask("PREPARE bump AS " + call);
+        for (int run = 0; run < 3; run++) {
+            shop.ask("EXECUTE bump");
+        }
+
+        assertThat(routeOf("EXPLAIN VERBOSE EXECUTE bump").replaceAll(" \\(.*?\\)", ""))
+                .isEqualTo("Route: " + choices);
+        long commits = shop.counter("quorate_txn_committed_total");
+        assertThat(isForwarded("EXECUTE bump")).isTrue();
+        assertThat(shop.counter("quorate_txn_committed_total") > commits)
+                .as("the gateway commits")
+                .isEqualTo(before.startsWith("LISTEN"));
+    }
+
+    @Test
+    void aFunctionWithUnknownKeysBeginsOnTheGatewayAndMoves() {
+        String call = defineBump();
+
+        assertThat(routeOf("EXPLAIN VERBOSE " + call))
+                .startsWith("Route: on the gateway")
+                .contains("but its routines may move it)")
+                .endsWith("row locks in its routines (it calls a routine that may write)");
+        assertThat(routeOf("EXPLAIN ANALYZE VERBOSE " + call))
+                .startsWith(
+                        "Route: forwarded with its commit (one other node leads the keys of its routines)")
+                .doesNotContain("no row locks");
+    }
+
+    @Test
+    void aFunctionThatCannotWriteLocksNothing() {
+        shop.ask(
+                "CREATE FUNCTION peek() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT v FROM t WHERE id = 1); END'");
+
+        assertThat(routeOf("EXPLAIN VERBOSE SELECT peek()")).endsWith("no row locks (it only reads)");
+    }
+
+    /// Returns the call of a new function that has enough statements to move.
+    private String defineBump() {
+        String name = "bump" + ++functions + "()";
+        shop.ask(
+                "CREATE FUNCTION %s RETURNS int LANGUAGE plpgsql AS 'BEGIN FOR i IN 1..12 LOOP UPDATE t SET v = i WHERE id = 1; END LOOP; RETURN 1; END'"
+                        .formatted(name));
+        return "SELECT " + name;
     }
 
     @Test
