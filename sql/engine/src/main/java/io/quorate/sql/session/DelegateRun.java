@@ -107,7 +107,8 @@ final class DelegateRun {
         sequences.inherit(request.sequences(), schema);
         long halfLimitNanos = TimeUnit.MILLISECONDS.toNanos(request.limitMillis()) / 2;
         for (Call call : request.calls()) {
-            if (!results.isEmpty() && (lease.elapsedNanos() > halfLimitNanos || work.isHalfFull())) {
+            if (!results.isEmpty()
+                    && (lease.elapsedNanos() > halfLimitNanos || work.isHalfFull())) {
                 break;
             }
             sequences.startJournal();
@@ -218,7 +219,9 @@ final class DelegateRun {
                         lease.undelivered(noticeBytesMax),
                         leaf == null ? null : leaf.delta(ForwardedDuplicate::encode),
                         whole == null ? null : whole.unusedTimestamp(),
-                        request.routedBy() == null ? null : leaders.correctionOf(request.routedBy()),
+                        request.routedBy() == null
+                                ? null
+                                : leaders.correctionOf(request.routedBy()),
                         work.isMisplaced());
         if (clientError != null) {
             return new ForwardReply.Failed(clientError, remains);

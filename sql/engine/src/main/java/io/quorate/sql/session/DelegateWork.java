@@ -124,7 +124,10 @@ final class DelegateWork {
         transactions.guard().readLocks().setRole(role);
         transactions
                 .clock()
-                .follow(request.transactionMicros(), request.statementMicros(), request.clockMicros());
+                .follow(
+                        request.transactionMicros(),
+                        request.statementMicros(),
+                        request.clockMicros());
         transactions.active().skipHiddenRowsTo(scope == null ? 0 : scope.hiddenRows());
         transactions.captured().setLeaf(scope == null ? null : Restart.NEEDS_GATEWAY::error);
         WriterId.Root root =
@@ -266,7 +269,9 @@ final class DelegateWork {
                                 explain,
                                 meter,
                                 // The gateway's temporary tables may hide names.
-                                delegate.hasTemporary() ? ObjectNames.NONE : session.format().names()));
+                                delegate.hasTemporary()
+                                        ? ObjectNames.NONE
+                                        : session.format().names()));
     }
 
     /// Notes whether the next statement of a pipeline can do without a new timestamp.
@@ -331,7 +336,8 @@ final class DelegateWork {
         NestedTables nested = session.nestedTables().end();
         nestedTables = isRoutineRun ? nested : NestedTables.NONE;
         if (leaf != null) {
-            // The root of a brief leaf has locked, pinned and seeded just the tables that it expected.
+            // The root of a brief leaf has locked, pinned and seeded just the tables that it
+            // expected.
             refuseIf(!isRoutineRun && !nested.equals(call.nested()));
             // No root has plans for the deferred checks of routines.
             refuseIf(nested.ranStatements() && hasChecks);
@@ -365,7 +371,8 @@ final class DelegateWork {
         requireSchemaOfRoot();
         refuseIf(
                 leaf == null
-                        ? Long.bitCount(++nestedStatements) == 1 && transactions.deferred().hasTriggers()
+                        ? Long.bitCount(++nestedStatements) == 1
+                                && transactions.deferred().hasTriggers()
                         : isLeafTooLarge() || !transactions.deferred().isEmpty());
     }
 

@@ -24,11 +24,19 @@ public final class ForwardWire {
     // Most statements have no custom plan and no routine. Each of these then takes one byte.
     private static final Codec<CustomRuns> CUSTOM_RUNS =
             Codecs.tagged(CustomRuns.class)
-                    .with(1, CustomRuns.class, runs -> runs.count() != 0, Codecs.of(CustomRuns.class))
+                    .with(
+                            1,
+                            CustomRuns.class,
+                            runs -> runs.count() != 0,
+                            Codecs.of(CustomRuns.class))
                     .with(0, CustomRuns.class, Codecs.of((_, _) -> {}, _ -> CustomRuns.NONE));
     private static final Codec<NestedTables> NESTED =
             Codecs.tagged(NestedTables.class)
-                    .with(1, NestedTables.class, NestedTables::ranStatements, Codecs.of(NestedTables.class))
+                    .with(
+                            1,
+                            NestedTables.class,
+                            NestedTables::ranStatements,
+                            Codecs.of(NestedTables.class))
                     .with(0, NestedTables.class, Codecs.of((_, _) -> {}, _ -> NestedTables.NONE));
 
     private static final Codec<Call> CALL =

@@ -81,7 +81,8 @@ public final class Forwarder implements TransactionListener {
         try {
             while (true) {
                 Set<Fact> known =
-                        routines.withHistory(facts.ofRoutine(invocation, null, standsAlone), handle);
+                        routines.withHistory(
+                                facts.ofRoutine(invocation, null, standsAlone), handle);
                 routines.beginHere(handle, Route.chooseForRoutine(known), known);
                 if (routines.runUnlessMoved(() -> rows.addAll(here.get()))) {
                     if (routines.isWatching()) {
@@ -111,7 +112,13 @@ public final class Forwarder implements TransactionListener {
         known.add(Fact.ROUTINES_LED_ELSEWHERE);
         Route route = Route.chooseForRoutine(known);
         return route.place().value().sendsRequest()
-                ? send(invocation, invocation.toCandidate(null, used), session.schema(), route, home, null)
+                ? send(
+                        invocation,
+                        invocation.toCandidate(null, used),
+                        session.schema(),
+                        route,
+                        home,
+                        null)
                 : sender.unsent(session.schema());
     }
 
@@ -162,7 +169,8 @@ public final class Forwarder implements TransactionListener {
 
         private Attempt routeByKeys(RowStatement statement, Schema schema) {
             Located located = locator.locate(invocation, schema);
-            // Looking ahead may wait for the client, so it is done only where it can change the route.
+            // Looking ahead may wait for the client, so it is done only where it can change the
+            // route.
             boolean looksAhead =
                     !statement.has(Fact.STANDS_ALONE)
                             && explain == null
@@ -259,7 +267,8 @@ public final class Forwarder implements TransactionListener {
         private Set<Fact> factsOf(
                 RowStatement statement, Located located, Schema schema, boolean looksAhead) {
             return routines.withHistory(
-                    facts.ofStatement(located, schema, statement.has(Fact.STANDS_ALONE), looksAhead),
+                    facts.ofStatement(
+                            located, schema, statement.has(Fact.STANDS_ALONE), looksAhead),
                     invocation.handle());
         }
 

@@ -91,7 +91,8 @@ record ForwardingFacts(
                 facts);
         InternalTransaction open = transactions.active().current();
         Fact.LARGE_TRANSACTION.addIf(
-                open != null && node.leaves().completeSeedBytes(open) > CHEAP_SEED_BYTES_MAX, facts);
+                open != null && node.leaves().completeSeedBytes(open) > CHEAP_SEED_BYTES_MAX,
+                facts);
         // After a leaf has come back, the transaction here is open and may hold row locks.
         Fact.ROUTINES_NEED_ROOT.addIf(
                 open != null

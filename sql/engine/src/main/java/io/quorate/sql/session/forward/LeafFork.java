@@ -83,7 +83,8 @@ final class LeafFork implements AutoCloseable {
                 if (seen.add(table.oid())) {
                     TableDescriptor current = schema.table(table.oid());
                     ranges.addAll(
-                            Keys.ofTable(Check.present(current, "a plan's table is in its schema")));
+                            Keys.ofTable(
+                                    Check.present(current, "a plan's table is in its schema")));
                 }
             }
         }
@@ -114,7 +115,8 @@ final class LeafFork implements AutoCloseable {
             }
         }
         SessionFormat format = session.format();
-        if (!counts || !fork().adopt(delta, bytes -> new ForwardedDuplicate(bytes, schema, format))) {
+        if (!counts
+                || !fork().adopt(delta, bytes -> new ForwardedDuplicate(bytes, schema, format))) {
             return false;
         }
         if (reply instanceof Ran ran) {

@@ -181,7 +181,8 @@ final class Pipelines {
             this.following = following;
             this.schema = schema;
             untilNanos =
-                    node.env().clock().nanos() + TimeUnit.MILLISECONDS.toNanos(sender.limitMillis());
+                    node.env().clock().nanos()
+                            + TimeUnit.MILLISECONDS.toNanos(sender.limitMillis());
             located.add(first);
         }
 
@@ -201,7 +202,8 @@ final class Pipelines {
                 }
             }
             Fact.PIPELINE_HAS_ONE_LEADER.addIf(
-                    remote <= REMOTE_STATEMENTS_MAX || countForLeader >= PART_STATEMENTS_MIN, facts);
+                    remote <= REMOTE_STATEMENTS_MAX || countForLeader >= PART_STATEMENTS_MIN,
+                    facts);
         }
 
         /// Runs the first statements in one leaf or as siblings, and returns the first result.
@@ -216,7 +218,8 @@ final class Pipelines {
             fill(batch, countForLeader, _ -> true);
             List<Result> results =
                     !batch.statements().isEmpty()
-                                    && sender.send(batch, home, null) instanceof ForwardReply.Ran ran
+                                    && sender.send(batch, home, null)
+                                            instanceof ForwardReply.Ran ran
                             ? ran.results()
                             : List.of();
             return keep(batch, results, home.node());
@@ -245,7 +248,8 @@ final class Pipelines {
             int sent = batch.statements().size();
             // The first result does not count: that statement would have run now anyway.
             if (sent > 1 && sent > SENT_PER_AHEAD_MAX * (results.size() - 1)) {
-                // A first statement without a result runs here at once, so it is not among the rest.
+                // A first statement without a result runs here at once, so it is not among the
+                // rest.
                 statementsAlone = hasReturnedEarly ? sent - Math.max(1, results.size()) : 0;
                 hasReturnedEarly = true;
             }

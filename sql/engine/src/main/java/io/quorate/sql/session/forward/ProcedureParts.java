@@ -104,7 +104,8 @@ final class ProcedureParts implements PartSender {
         }
         routines.countSend();
         Call call =
-                new Call(Kind.PART, source, List.of(), state, List.of(), 0, tables, CustomRuns.NONE);
+                new Call(
+                        Kind.PART, source, List.of(), state, List.of(), 0, tables, CustomRuns.NONE);
         Home target = Check.present(home, "a command has shown the leader");
         return switch (sender.sendOne(
                 new Candidate(call, null), session.schema(), route, target, null)) {

@@ -85,8 +85,7 @@ final class RoutineWatch {
         long keys = open == null ? 0 : open.keysRead() - keysReadBefore;
         long cost = keys / KEYS_PER_STATEMENT + bytes / BYTES_PER_STATEMENT;
         boolean hasNotice = notices.queued() > noticesBefore;
-        if ((hasNotice && cost > FORCED_COST_MAX)
-                || (hadTransaction && bytes > MOVED_BYTES_MAX)) {
+        if ((hasNotice && cost > FORCED_COST_MAX) || (hadTransaction && bytes > MOVED_BYTES_MAX)) {
             stop();
         } else if (hasNotice || statements > Math.max(cost, movesAtOnce ? 0 : STATEMENTS_MIN)) {
             decide();

@@ -30,17 +30,22 @@ public record Router(SessionTransaction transactions, Env env) {
         Fact.IN_BLOCK.addIf(block.isInBlock(), facts);
         Fact.IN_TRANSACTION.addIf(!block.isFresh() && !block.isAlone(), facts);
         Fact.READ_ONLY.addIf(active.isReadOnly(), facts);
-        Fact.KEEPS_SNAPSHOT.addIf(active.isolation() != Isolation.READ_COMMITTED
+        Fact.KEEPS_SNAPSHOT.addIf(
+                active.isolation() != Isolation.READ_COMMITTED
                         || active.readsPast()
-                        || block.level() == TransactionBlock.Level.READING_ROUTINE, facts);
+                        || block.level() == TransactionBlock.Level.READING_ROUTINE,
+                facts);
         Fact.MAY_READ_STALE.addIf(transactions.starter().mayReadStale(), facts);
         Fact.MAY_READ_NEWEST.addIf(transactions.starter().mayReadNewest(), facts);
         Fact.OPTIMISTIC_MODE.addIf(active.lockMode() == LockMode.OPTIMISTIC, facts);
         Fact.CHANGES_SCHEMA.addIf(active.changesSchema(), facts);
         // The others matter only for a change that could commit by itself.
         if (facts.contains(Fact.STANDS_ALONE) && plan.physical().writes()) {
-            Fact.CONTENDED.addIf(plan.contention().isContended() || !env.allows(Shortcut.OPTIMISTIC_FIRST), facts);
-            Fact.NEEDS_SESSION_TRANSACTION.addIf(plan.contention().needsSessionTransaction(), facts);
+            Fact.CONTENDED.addIf(
+                    plan.contention().isContended() || !env.allows(Shortcut.OPTIMISTIC_FIRST),
+                    facts);
+            Fact.NEEDS_SESSION_TRANSACTION.addIf(
+                    plan.contention().needsSessionTransaction(), facts);
             for (TableDescriptor table : plan.physical().changedTables()) {
                 Fact.WRITES_TEMPORARY_TABLE.addIf(transactions.temporary().has(table), facts);
             }

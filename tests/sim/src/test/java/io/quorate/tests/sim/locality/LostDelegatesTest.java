@@ -12,9 +12,9 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SeedRunner;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -60,10 +60,6 @@ class LostDelegatesTest {
         }
     }
 
-    private interface Fault {
-        void strike(Run run);
-    }
-
     @Test
     void aRequestWhoseReplyIsLostCountsOnce() {
         new SeedRunner(1, 100).run(seed -> check(seed, Run::loseReplies));
@@ -74,7 +70,7 @@ class LostDelegatesTest {
         new SeedRunner(1, 100).run(seed -> check(seed, Run::killDelegate));
     }
 
-    private static void check(long seed, Fault fault) {
+    private static void check(long seed, Consumer<Run> fault) {
         try (SimWorld world = new SimWorld(seed)) {
             Run run = new Run(world);
             for (Request request : Request.values()) {
@@ -111,45 +107,49 @@ class LostDelegatesTest {
                             + BODY.formatted("IF i % 12 = 0 THEN COMMIT; END IF;"));
         }
 
-        void check(Request request, Fault fault) {
+        void check(Request request, Consumer<Run> fault) {
             NodeClient client = connectFarFromLeader();
             // The third run has the cached plan and knows its node. It shows how long a run takes.
             long tookNanos = 0;
             for (int run = 0; run < 3; run++) {
                 long forwarded = forwarded(client);
-                client.begin(request.isInBlock);
-                tookNanos = finish(request, client, client.startPipeline(request.statements));
+                tookNanos = runOnce(request, client, () -> {});
                 assertThat(run < 2 || forwarded(client) > forwarded)
                         .as("%s is forwarded", request)
                         .isTrue();
             }
 
-            client.begin(request.isInBlock);
-            Promise<String> result = client.startPipeline(request.statements);
-            world.runFor(Duration.ofNanos(random.nextLong(1, tookNanos - ONE_WAY_NANOS)));
-            fault.strike(this);
-
-            delayed += finish(request, client, result) > Duration.ofMillis(500).toNanos() ? 1 : 0;
+            Duration untilFault = Duration.ofNanos(random.nextLong(1, tookNanos - ONE_WAY_NANOS));
+            Runnable strike =
+                    () -> {
+                        world.runFor(untilFault);
+                        fault.accept(this);
+                    };
+            delayed += runOnce(request, client, strike) > 2 * tookNanos ? 1 : 0;
             assertThat(connectTo(gateway).run("SELECT DISTINCT n FROM item"))
                     .as("%s", request)
                     .isEqualTo("" + bumps);
         }
 
-        /// Checks the answer, commits, and returns how long the answer took.
-        private long finish(Request request, NodeClient client, Promise<String> result) {
+        /// Runs the statements, checks their answer, and commits. Returns how long the answer took.
+        private long runOnce(Request request, NodeClient client, Runnable meanwhile) {
+            client.begin(request.isInBlock);
             long beganNanos = world.nowNanos();
-            assertThat(world.runUntil(result::isDone, Duration.ofMinutes(1))).isTrue();
-            long tookNanos = world.nowNanos() - beganNanos;
+            Promise<Long> tookNanos = new Promise<>();
+            Promise<String> result = client.startPipeline(request.statements);
+            result.whenDone(_ -> tookNanos.complete(world.nowNanos() - beganNanos));
+            meanwhile.run();
+            assertThat(world.runUntil(tookNanos::isDone, Duration.ofMinutes(1))).isTrue();
             assertThat(result.peek()).as("%s", request).isEqualTo(String.join(" ", IDS));
             assertThat(client.sql.takeNotices())
                     .as("%s", request)
-                    .isEqualTo(request.raisesNotices() ? IDS : Collections.emptyList());
+                    .isEqualTo(request.raisesNotices() ? IDS : List.of());
             if (request.isInBlock) {
                 client.run("COMMIT");
             }
             bumps++;
             world.runFor(Duration.ofMillis(20));
-            return tookNanos;
+            return tookNanos.await();
         }
 
         void loseReplies() {
@@ -158,8 +158,20 @@ class LostDelegatesTest {
             world.network().heal();
         }
 
+        /// The node comes back at once, or stays silent until its gateway has given up.
         void killDelegate() {
+            boolean staysAway = random.nextBoolean();
+            if (staysAway) {
+                world.network()
+                        .partition(
+                                List.of(leader),
+                                Cluster.NODES.stream()
+                                        .filter(node -> !node.equals(leader))
+                                        .toList());
+            }
             cluster.losePowerAndRestart(leader);
+            world.runFor(Duration.ofSeconds(staysAway ? 5 : 0));
+            world.network().heal();
         }
 
         private NodeClient connectFarFromLeader() {

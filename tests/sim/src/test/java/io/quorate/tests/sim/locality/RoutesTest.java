@@ -131,7 +131,8 @@ class RoutesTest {
         shop.ask(
                 "CREATE FUNCTION peek() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT v FROM t WHERE id = 1); END'");
 
-        assertThat(routeOf("EXPLAIN VERBOSE SELECT peek()")).endsWith("no row locks (it only reads)");
+        assertThat(routeOf("EXPLAIN VERBOSE SELECT peek()"))
+                .endsWith("no row locks (it only reads)");
     }
 
     /// Returns the call of a new function that has enough statements to move.
