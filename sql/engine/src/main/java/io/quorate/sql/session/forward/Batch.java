@@ -224,7 +224,13 @@ final class Batch {
             first.forwardability().setRoutineKeys(null);
         }
         if (reply instanceof Returned returned) {
-            noteRefusal(0, returned.why());
+            // The lock of one key was sent only to save a timestamp. On a hot row it would come
+            // back each time.
+            boolean isLoneLock =
+                    returned.remains().delta() != null
+                            && statements.size() == 1
+                            && first.locksOneKey();
+            noteRefusal(0, isLoneLock ? Refusal.UNSUITED : returned.why());
         } else if (reply instanceof Ran ran) {
             noteRefusal(ran.results().size(), ran.refusalOfNext());
             if (ran.nested().ranStatements()) {

@@ -133,9 +133,7 @@ record ForwardingFacts(
             return !session.transactions().starter().mayReadNewest();
         }
         boolean takesSpare =
-                (plan.forwardability().isSingleRequest() || plan.pointLock() != null)
-                        && !plan.forwardability().isPlainInsert()
-                        && !standsAlone;
+                plan.locksOneKey() && !plan.forwardability().isPlainInsert() && !standsAlone;
         return !(takesSpare && node.leaves().expectSpareStart());
     }
 }
