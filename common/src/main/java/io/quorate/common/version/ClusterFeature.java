@@ -12,7 +12,6 @@ import io.quorate.common.error.QuorateException;
 /// extensions need no row. Delete a row with its gates once its version is the oldest supported one. See
 /// `docs/internals/rpc.md`.
 public enum ClusterFeature {
-    ROUTINE_RUNS(5, "a forwarded routine without a time limit"),
     DIRECTORY_CLAIMS(6, "a record of the data directory that holds a node"),
     DEFERRED_PRIMARY_KEYS(6, "a deferred primary key"),
     CONSTRAINT_STATES(6, "a NOT ENFORCED constraint, or a NOT NULL with NOT VALID or NO INHERIT"),

@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the node that leads a statement's keys in the route cache, and keeps that cache current for a gateway that only forwards.
-/// A wrong answer costs round trips, no more.
+/// A wrong answer costs round trips, no more: the delegate still runs the statement, and its reply corrects the cache.
 public final class KeyLeaders {
     /// So many regions of a range stand for all.
     private static final int REGIONS_MAX = 64;
@@ -104,7 +104,7 @@ public final class KeyLeaders {
     }
 
     /// On the delegate's node, once the statements have used their regions: the route that the gateway lacks, or null.
-    public @Nullable RegionLocation correctionOf(ForwardRequest.Route used) {
+    public @Nullable RegionLocation correctionOf(ForwardRequest.RoutedBy used) {
         RegionLocation route = routes.knownRoute(used.key());
         return route == null
                         || (self.equals(route.leader())
