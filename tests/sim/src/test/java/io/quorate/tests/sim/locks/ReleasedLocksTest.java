@@ -55,7 +55,7 @@ final class ReleasedLocksTest {
     @ValueSource(booleans = {false, true})
     void aRunThatReleasesItsLeftoversCausesNoDeadlock(boolean followsDeadlock) {
         if (followsDeadlock) {
-            aDeadlockAfterAReleaseIsFound();
+            deadlockAfterRelease();
             near.run("ROLLBACK");
             distant.run("ROLLBACK; SET statement_forwarding = off; BEGIN; SELECT txid_current()");
         }
@@ -121,6 +121,10 @@ final class ReleasedLocksTest {
 
     @Test
     void aDeadlockAfterAReleaseIsFound() {
+        deadlockAfterRelease();
+    }
+
+    private void deadlockAfterRelease() {
         distant.run(lock(5));
         near.run("BEGIN; SAVEPOINT s; %s; ROLLBACK TO s; %s".formatted(lock(7), lock(7)));
         distant.send(lock(7));
