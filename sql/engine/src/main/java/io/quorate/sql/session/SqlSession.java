@@ -180,7 +180,7 @@ public final class SqlSession
         replication =
                 replicates
                         ? new ReplicationCommands(
-                                env,
+                                services.env(),
                                 services.clusterFunctions(),
                                 services.feed(),
                                 session,
