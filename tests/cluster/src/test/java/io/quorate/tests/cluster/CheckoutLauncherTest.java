@@ -85,6 +85,23 @@ final class CheckoutLauncherTest {
     }
 
     @Test
+    void aBuildDropsTheCopiesOfMovedResources() throws IOException {
+        Path module = checkout.resolve("sql/parser");
+        Path classes = Files.createDirectories(module.resolve("target/classes/a"));
+        Path resources = Files.createDirectories(module.resolve("src/main/resources/a"));
+        Files.createFile(resources.resolve("kept.tsv"));
+        for (String name : List.of("kept.tsv", "moved.tsv", "A.class")) {
+            Files.createFile(classes.resolve(name));
+        }
+        Path jar = Files.createFile(module.resolve("target/parser.jar"));
+
+        run();
+
+        assertThat(classes.toFile().list()).containsExactlyInAnyOrder("kept.tsv", "A.class");
+        assertThat(jar).doesNotExist();
+    }
+
+    @Test
     void failedBuildDoesNotRunOldCode() throws IOException {
         run();
         Files.writeString(source("A"), "broken");
