@@ -24,7 +24,6 @@ public record NodeHealth(
     /// @param connections of SQL clients
     /// @param memoryBytes resident
     /// @param memoryBytesMax of the machine or container
-    /// @param isCertificateExpired false before cluster version 4
     public record Host(
             String release,
             int connections,

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// Compares this store's speed with that of its peers. It decides when leaders step down and how long timeouts are, but never
 /// whether a lease holds.
@@ -51,17 +50,11 @@ final class Pace {
         final long[] roundTripNanos = new long[ROUND_TRIPS_KEPT];
         int nextRoundTrip;
         long answeredNanos;
-
-        /// Null before cluster version 4.
-        @Nullable Long lagNanos;
+        long lagNanos;
 
         volatile boolean answers;
         volatile boolean isBetterOff;
         volatile boolean isHung;
-
-        long lagOrZero() {
-            return lagNanos == null ? 0 : lagNanos;
-        }
 
         /// The shortest recent one, since a single late message does not make a slow link.
         long roundTrip() {
@@ -92,7 +85,7 @@ final class Pace {
     }
 
     /// Records an answer to a request for support.
-    void answered(long store, @Nullable Long lagNanos, long askedNanos, long nowNanos) {
+    void answered(long store, long lagNanos, long askedNanos, long nowNanos) {
         Peer peer = peers.computeIfAbsent(store, _ -> new Peer());
         peer.answeredNanos = nowNanos;
         peer.lagNanos = lagNanos;
@@ -112,12 +105,12 @@ final class Pace {
             boolean answers = nowNanos - peer.answeredNanos < times.countedNanos();
             long ownNanos = peer.isBetterOff ? lagNanos() : isLoading ? 0 : stuckNanos;
             boolean isBetterOff =
-                    answers && isFarBehind(ownNanos, peer.lagOrZero() + peer.roundTrip());
+                    answers && isFarBehind(ownNanos, peer.lagNanos + peer.roundTrip());
             changed |= answers != peer.answers || isBetterOff != peer.isBetterOff;
             peer.answers = answers;
             peer.isBetterOff = isBetterOff;
-            peer.isHung = isHang(peer.lagOrZero(), lagNanos());
-            isHungNow |= answers && isHang(stuckNanos, peer.lagOrZero());
+            peer.isHung = isHang(peer.lagNanos, lagNanos());
+            isHungNow |= answers && isHang(stuckNanos, peer.lagNanos);
         }
         changed |= isHung != isHungNow;
         isHung = isHungNow;
@@ -142,11 +135,9 @@ final class Pace {
                 continue;
             }
             roundTripNanos = Math.max(roundTripNanos, peer.roundTrip());
-            if (peer.lagNanos != null) {
-                lags.add(peer.lagNanos);
-            }
-            if (peer.lagOrZero() > worstNanos) {
-                worstNanos = peer.lagOrZero();
+            lags.add(peer.lagNanos);
+            if (peer.lagNanos > worstNanos) {
+                worstNanos = peer.lagNanos;
                 slowest = store;
             }
         }

@@ -225,7 +225,8 @@ public final class StoreLiveness implements StoreSupport {
 
     private void answered(PeerSupport peer, SupportMessage answer, long nowNanos) {
         if (answer.knownLife() == life) {
-            pace.answered(peer.store, answer.lagNanos(), answer.askedNanos(), nowNanos);
+            long lagNanos = answer.lagNanos() == null ? 0 : answer.lagNanos();
+            pace.answered(peer.store, lagNanos, answer.askedNanos(), nowNanos);
         }
         long until = answer.askedNanos() + times.countedNanos();
         if (answer.knownLife() != life || answer.epoch() == 0 || nowNanos - until >= 0) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param askedNanos the sender's clock when it asked; in an answer, the asker's clock as it said
 /// @param answer whether this answers, rather than asks for support
 /// @param epoch in an answer: at which the asker is supported; zero if it is not
-/// @param lagNanos in an answer: the sender's [lag][Pace]; null before cluster version 4
+/// @param lagNanos in an answer: the sender's [lag][Pace]; null in a request
 public record SupportMessage(
         long life,
         long knownLife,

@@ -3,7 +3,6 @@ package io.quorate.raftstore.liveness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Store 1 compares itself with stores 2 and 3.
@@ -31,14 +30,6 @@ class PaceTest {
     }
 
     @Test
-    void peersThatReportNoLagCountAsFast() {
-        waitThreeSeconds(false);
-        hear(null, null);
-
-        assertThat(pace.isBetterOff(2)).isTrue();
-    }
-
-    @Test
     void stragglerLengthensTimeoutsOnlyWhenAMajorityNeedsIt() {
         hear(0L, 5 * SECOND);
         assertThat(pace.isStraggler(3)).isTrue();
@@ -56,7 +47,7 @@ class PaceTest {
         }
     }
 
-    private void hear(@Nullable Long lagOfTwo, @Nullable Long lagOfThree) {
+    private void hear(long lagOfTwo, long lagOfThree) {
         pace.answered(2, lagOfTwo, 0, 0);
         pace.answered(3, lagOfThree, 0, 0);
         update(0);

@@ -62,7 +62,7 @@ public final class Home {
         this.node = node;
     }
 
-    /// Null while the home's usage is unknown, as before cluster version 3. Then leaders stay where they are.
+    /// Null while the home's usage is unknown. Then leaders stay where they are.
     public @Nullable Goal round(Roster roster, PlacementRules current) {
         rules = current;
         rounds++;

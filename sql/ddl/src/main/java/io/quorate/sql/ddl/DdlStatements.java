@@ -78,8 +78,7 @@ public final class DdlStatements {
                                     case UtilityStatement.UpgradePartitions _ -> {
                                         PartitionUpgrade.pending(session)
                                                 .forEach(table ->
-                                                        PartitionUpgrade.runOnCommand(
-                                                                table, session));
+                                                        PartitionUpgrade.run(table, session));
                                         yield PartitionUpgrade.COMMAND;
                                     }
                                     case UtilityStatement.UpgradeCatalog _ -> {

@@ -107,7 +107,8 @@ public record ConnectionString(Map<String, String> options) {
         if (text.length() > LENGTH_MAX) {
             throw invalid("it is longer than " + LENGTH_MAX + " characters");
         }
-        Map<String, String> options = optionsIn(text);
+        Map<String, String> options =
+                text.matches("(?s)postgres(ql)?://.*") ? ofUri(text) : ofPairs(text);
         options.forEach(ConnectionString::check);
         options.values().removeIf(String::isEmpty);
         return new ConnectionString(options);
@@ -116,10 +117,6 @@ public record ConnectionString(Map<String, String> options) {
     /// Checks the options as [#parse] does.
     public static ConnectionString of(Map<String, String> options) {
         return parse(new ConnectionString(options).withPasswords());
-    }
-
-    private static Map<String, String> optionsIn(String text) {
-        return text.matches("(?s)postgres(ql)?://.*") ? ofUri(text) : ofPairs(text);
     }
 
     /// Each server as `host:port`, in the order in which they are tried.

@@ -61,18 +61,11 @@ public final class PartitionUpgrade {
                 .toList();
     }
 
-    /// Upgrades the table that holds the rows of a relation, if it needs that, on behalf of another statement.
+    /// Upgrades the table that holds the rows of a relation, if it needs that. Runs as the table's owner, whose functions its keys
+    /// and indexes may call.
     public static void run(@Nullable Relation relation, DdlSession session) {
         Relation stored = relation instanceof TablePart part ? part.table() : relation;
-        if (stored instanceof TableDescriptor table) {
-            runOnCommand(table, session);
-        }
-    }
-
-    /// Upgrades a table that needs it, even a published one. Runs as the table's owner, whose functions its keys and indexes
-    /// may call.
-    public static void runOnCommand(@Nullable TableDescriptor table, DdlSession session) {
-        if (table != null && table.partitioning() != null) {
+        if (stored instanceof TableDescriptor table && table.partitioning() != null) {
             session.actAs(
                     Acls.owner(session.changes().known(), table.oid()),
                     () -> new PartitionUpgrade(session).upgrade(table));

@@ -89,8 +89,7 @@ final class ConcurrentStatements {
                 for (TableDescriptor table :
                         change.commitStep(() -> PartitionUpgrade.pending(change))) {
                     change.commitStep(() -> {
-                        PartitionUpgrade.runOnCommand(
-                                change.changes().known().table(table.oid()), change);
+                        PartitionUpgrade.run(change.changes().known().table(table.oid()), change);
                         return table;
                     });
                 }
