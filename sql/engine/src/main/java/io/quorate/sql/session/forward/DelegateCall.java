@@ -62,6 +62,7 @@ final class DelegateCall {
             Cancellation.ignore(() -> cancel(request, reply));
         }
         if (!reply.isDone() && reply.complete(new Unknown(Remains.none(request.sequences())))) {
+            node.leaders().doubt(home);
             waiting.cancel("its gateway has given the request up");
         }
         trace.join();
@@ -79,7 +80,6 @@ final class DelegateCall {
                 heardNanos = env.clock().nanos();
             } else if (env.clock().nanos() - heardNanos
                     > Slack.stretch(env, ForwardWire.SILENCE_NANOS)) {
-                node.leaders().doubt(home);
                 return;
             }
             // A run that has filled its queue may soon do so again.

@@ -142,6 +142,11 @@ final class RequestSender {
         try (LeafFork fork = new LeafFork(node, session, batch)) {
             ForwardRequest request = requestFor(batch, fork.open(), home, explain);
             ForwardReply reply = call.send(request, fork.sharesLocks());
+            if (Cancellation.isWanted()) {
+                // The delegate may have finished before the cancel reached it.
+                fork.discard(reply);
+                return reply.takenBack(Refusal.PASSING);
+            }
             if (fork.adopt(reply) || reply instanceof Returned) {
                 return reply;
             }

@@ -48,6 +48,7 @@ class ForwardingFaultsTest {
     private static final Duration LATE = Duration.ofSeconds(15);
     private static final String INSERT =
             "INSERT INTO events (note) VALUES ('new') RETURNING id, note";
+    private static final String RANGE_UPDATE = "UPDATE accounts SET balance = 1 WHERE id < 2";
     private static final String CALLED = "SELECT * FROM transfer(1, 2, 'new')";
     private static final String INSERTED = "SELECT id, note FROM events WHERE note = 'new'";
     private static final ByteSlice FIRST = ByteSlice.utf8("x1");
@@ -519,6 +520,41 @@ class ForwardingFaultsTest {
         world.runFor(Duration.ofMillis(100));
         assertThat(result.peek()).isEqualTo("57014");
         assertThat(other.tryLock(1)).isEqualTo("1");
+    }
+
+    @Test
+    void aLeafWhoseReplyComesAfterItsTimeoutIsDiscarded() {
+        beginWithTimeout();
+        world.network().quality(leader, gateway, latency(Duration.ofMillis(300)));
+        Promise<String> result = client.start(RANGE_UPDATE);
+        world.runFor(Duration.ofMillis(10));
+        world.network().heal();
+
+        assertThat(await(result)).isEqualTo("57014");
+        assertThat(other.tryLock(1)).isEqualTo("1");
+    }
+
+    @Test
+    void aNodeThatAnswersNoCancelIsNotSentTheNextStatement() {
+        beginWithTimeout();
+        world.network().quality(gateway, leader, latency(LATE));
+        Promise<String> result = client.start(RANGE_UPDATE);
+        assertThat(await(result)).isEqualTo("57014");
+        world.network().heal();
+        long before = forwarded();
+        client.run("ROLLBACK TO s");
+        client.run(RANGE_UPDATE);
+
+        assertThat(forwarded()).isEqualTo(before);
+    }
+
+    /// Begins a transaction that has a start, a savepoint `s` and a `statement_timeout` of 200 ms.
+    private void beginWithTimeout() {
+        client.run("BEGIN");
+        client.runForwarded(INSERT);
+        client.runForwarded(RANGE_UPDATE.replace("< 2", "< 1"));
+        client.run("SET statement_timeout = 200");
+        client.run("SAVEPOINT s");
     }
 
     private void assertDoneOnce(String statement, String row) {
