@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -519,6 +520,53 @@ class ForwardingFaultsTest {
         world.runFor(Duration.ofMillis(100));
         assertThat(result.peek()).isEqualTo("57014");
         assertThat(other.tryLock(1)).isEqualTo("1");
+    }
+
+    // Siblings.
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void siblingsCountOnceWhenTheirRowsGetAnotherLeader(boolean isKilled) {
+        other.run("INSERT INTO accounts SELECT i, 0 FROM generate_series(4, 12) i");
+        other.run("ALTER TABLE accounts SPLIT AT (5), (9)");
+        other.run("ALTER TABLE accounts TRANSFER LEADER OF (9) TO " + gateway.value());
+        other.run("ALTER TABLE accounts TRANSFER LEADER OF (5) TO " + third.value());
+        // The gateway learns of the splits only from its own requests.
+        client.run("SET statement_forwarding = off");
+        client.run("SELECT * FROM accounts");
+        client.run("RESET statement_forwarding");
+        // Each has a row on every node, so they run as siblings. The last two repeat rows.
+        String update =
+                "UPDATE accounts SET balance = balance + 1 WHERE id IN (%d, %d, %d) RETURNING balance";
+        String[] updates = new String[6];
+        Arrays.setAll(updates, i -> update.formatted(1 + i % 4, 5 + i % 4, 9 + i % 4));
+        client.run("BEGIN");
+        // The first change of a transaction runs alone.
+        await(client.start(Arrays.copyOf(updates, 2)));
+        long before = forwarded();
+
+        Promise<String> result = client.start(updates);
+        // The third node takes two locks, and its replies are lost.
+        LongAdder commands =
+                cluster.node(third).env().metrics().counter("quorate_region_commands_total");
+        long awaited = commands.sum() + 2;
+        assertThat(world.runUntil(() -> commands.sum() >= awaited, CALL)).isTrue();
+        world.network().cut(third, gateway);
+        world.runFor(Duration.ofMillis(10));
+        assertThat(other.tryLock(8)).as("the fourth runs beside the third").isEqualTo("55P03");
+        if (isKilled) {
+            world.machine(third).kill();
+        } else {
+            other.run("ALTER TABLE accounts TRANSFER LEADER OF (5) TO " + leader.value());
+        }
+        assertThat(result.isDone()).isFalse();
+        world.network().heal();
+
+        assertThat(await(result)).isEqualTo("3 3 3");
+        assertThat(forwarded()).isGreaterThan(before);
+        client.run("COMMIT");
+        assertThat(new Connection(leader).run("SELECT balance FROM accounts ORDER BY id"))
+                .isEqualTo("3 3 1 1 3 3 1 1 3 3 1 1");
     }
 
     private void assertDoneOnce(String statement, String row) {
