@@ -1,13 +1,11 @@
 package io.quorate.sql.exec;
 
-import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.route.PlanKeys;
 import io.quorate.sql.exec.route.SingleRequest;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.SessionFormat;
-import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.cast.TypedLiteral;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,17 +47,7 @@ public final class Forwardability {
                 !plan.access().readsSystemViews()
                         && plan.planning().cost() <= COST_MAX
                         && plan.root().rows() <= ROWS_MAX
-                        && !hasStages(plan.root())
-                        && !exchangesTids(plan);
-    }
-
-    /// A node of 0.3.0 takes `ctid` for a `bytea` with other bytes.
-    private static boolean exchangesTids(PhysicalPlan plan) {
-        return Stream.concat(
-                        plan.parameterTypes().stream(),
-                        plan.columns().stream().map(OutputColumn::type))
-                .anyMatch(type ->
-                        type.sameTypeAs(SqlType.TID) || type.oid() == SqlType.TID.arrayOid());
+                        && !hasStages(plan.root());
     }
 
     private static boolean hasStages(PlanNode node) {
@@ -145,11 +133,14 @@ public final class Forwardability {
         return isPlainInsert;
     }
 
+    /// Whether its next run stays on the gateway because of a refusal.
+    public boolean wasRefusedLately() {
+        return skippedRunsLeft.get() > 0;
+    }
+
     /// Whether this run should be forwarded; counts it.
-    public boolean claimRun(SessionFormat format) {
-        return isSuited
-                && readsAlike(format)
-                && !(skippedRunsLeft.get() > 0 && skippedRunsLeft.getAndDecrement() > 0);
+    public boolean claimRun() {
+        return !(wasRefusedLately() && skippedRunsLeft.getAndDecrement() > 0);
     }
 
     /// The statement needed its session, or was too large. That is likely to happen again.

@@ -259,7 +259,7 @@ public final class Forwarder implements TransactionListener {
             Located located = locator.locate(invocation, schema);
             Route route = routeOf(statement, located, factsOf(statement, located, schema, false));
             // Otherwise the runner finds that forwarding has failed.
-            return route.place().value().sendsRequest() && locator.claimRun(located, schema)
+            return route.place().value().sendsRequest() && locator.wouldClaimRun(located, schema)
                     ? route
                     : onGateway.get();
         }

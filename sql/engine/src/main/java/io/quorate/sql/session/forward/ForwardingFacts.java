@@ -50,12 +50,16 @@ record ForwardingFacts(
         if (home != null && leader == Fact.LED_BY_OTHER_NODE) {
             Fact.ROUTINES_RUN_STATEMENTS.addIf(statement.nested().ranStatements(), facts);
             Fact.ROUTINES_WRITE.addIf(statement.nested().writes(), facts);
+            Fact.LOCKS_ON_DEMAND.addIf(
+                    plan.locks().hasOnDemandMembers() || statement.nested().locksOnDemand(), facts);
             Fact.NEEDS_TIMESTAMP_FROM_LEADER.addIf(
                     node.leaves().leadsOracle(home.node()) && needsTimestamp(plan, standsAlone),
                     facts);
             Fact.COMMIT_BOUND_TO_SESSION.addIf(standsAlone && !canDelegateCommit(), facts);
         }
-        if (hasRoutines && canDelegate && fitsRoutineRun(statement.invocation(), plan, schema)) {
+        if (hasRoutines
+                && canDelegate
+                && statement.invocation().fitsRequest(plan, schema, session.format())) {
             addRoutineFacts(facts, schema);
         }
         return facts;
@@ -64,7 +68,7 @@ record ForwardingFacts(
     /// Returns the facts of a DO, a CALL, or a statement that is routed by its routines alone.
     Set<Fact> ofRoutine(Invocation invocation, @Nullable CompiledPlan plan, boolean standsAlone) {
         Set<Fact> facts =
-                fitsRoutineRun(invocation, plan, session.schema())
+                invocation.fitsRequest(plan, session.schema(), session.format())
                         ? ofPart()
                         : EnumSet.noneOf(Fact.class);
         Fact.STANDS_ALONE.addIf(standsAlone, facts);
@@ -100,14 +104,6 @@ record ForwardingFacts(
                         || !transactions.channels().listening().isEmpty(),
                 facts);
         Fact.OPTIMISTIC_MODE.addIf(transactions.active().lockMode() == LockMode.OPTIMISTIC, facts);
-    }
-
-    private boolean fitsRoutineRun(
-            Invocation invocation, @Nullable CompiledPlan plan, Schema schema) {
-        return invocation.fitsRequest(plan, schema, session.format())
-                && (plan == null
-                        || (!plan.physical().access().readsSystemViews()
-                                && plan.forwardability().readsAlike(session.format())));
     }
 
     private boolean canDelegate(Schema schema) {

@@ -20,7 +20,8 @@ public record Invocation(StatementHandle handle, @Nullable Object[] values, int 
     /// Of its text and values. Parsing a longer one twice costs more than its round trips.
     static final int BYTES_MAX = 64 << 10;
 
-    /// Whether a request can carry the statement's text and values, and a reply its rows.
+    /// Whether a request can carry the statement's text and values, they mean the same on a delegate,
+    /// and a reply can carry its rows.
     boolean fitsRequest(@Nullable CompiledPlan plan, Schema schema, SessionFormat format) {
         List<SqlType> parameters = handle.parameters();
         long bytes =
@@ -30,7 +31,10 @@ public record Invocation(StatementHandle handle, @Nullable Object[] values, int 
                 && !handle.hasDomains(schema)
                 && RowBytes.supports(parameters)
                 && RowBytes.supports(columnsOf(plan))
-                && handle.readsAlike(format);
+                && handle.readsAlike(format)
+                && (plan == null
+                        || (!plan.physical().access().readsSystemViews()
+                                && plan.forwardability().readsAlike(format)));
     }
 
     /// @param nested what its routines are expected to use

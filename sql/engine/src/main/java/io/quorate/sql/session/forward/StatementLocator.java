@@ -58,15 +58,19 @@ final class StatementLocator {
         return new Located(invocation, plan, home, known.nested());
     }
 
-    /// Throws if the session may not run the statement, and otherwise does as [#claimRun].
+    /// Whether the statement is sent this time. Counts the run, and throws if the session may not run it.
     boolean authorizeAndClaimRun(Located statement, Schema schema) {
         PhysicalPlan physical = planner.authorize(statement.plan()).physical();
         session.transactions().visibleSchema().requireWritable(physical, physical.kind().name());
-        return claimRun(statement, schema);
+        return canSend(statement, schema) && statement.plan().forwardability().claimRun();
     }
 
-    /// Whether a delegate could run the statement this time. Counts the run.
-    boolean claimRun(Located statement, Schema schema) {
+    /// Predicts the result of [#authorizeAndClaimRun], and changes nothing.
+    boolean wouldClaimRun(Located statement, Schema schema) {
+        return canSend(statement, schema) && !statement.plan().forwardability().wasRefusedLately();
+    }
+
+    private boolean canSend(Located statement, Schema schema) {
         SessionTransaction transactions = session.transactions();
         CompiledPlan plan = statement.plan();
         if (!plan.reads().holdWithoutTemporary(schema)
@@ -84,8 +88,7 @@ final class StatementLocator {
                         || transactions.deferred().mayReorderChecks())) {
             return false;
         }
-        return statement.invocation().fitsRequest(plan, schema, session.format())
-                && plan.forwardability().claimRun(session.format());
+        return statement.invocation().fitsRequest(plan, schema, session.format());
     }
 
     /// Begins to record the tables and keys of the routines of a statement that runs here.

@@ -48,6 +48,8 @@ public enum Fact {
     PIPELINE_HAS_ONE_LEADER,
     /// It needs a timestamp, and the leader of its keys also leads the oracle.
     NEEDS_TIMESTAMP_FROM_LEADER,
+    /// It or its routines lock further partitions as they route rows.
+    LOCKS_ON_DEMAND,
 
     // Whether it can be a routine run. ForwardingFacts notes these too.
 

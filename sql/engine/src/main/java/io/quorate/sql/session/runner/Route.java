@@ -114,16 +114,19 @@ public record Route(
             return placeAfterMove(facts, fitsReceipt(plan));
         }
         Choice<Place> byKeys = placeByKeys(plan, facts);
-        if (byKeys.is(Place.GATEWAY) && plan.mayRunVolatileRoutine() && mayMove(facts)) {
-            return new Choice<>(Place.WATCHED, byKeys.reason() + ", but its routines may move it");
-        }
         if ((byKeys.is(Place.LEAF) || byKeys.is(Place.WHOLE))
                 && (facts.contains(Fact.ROUTINES_RUN_STATEMENTS) || plan.triggers().likelyWrite())
                 && facts.contains(Fact.ALLOWS_ROUTINE_RUN)
                 && !facts.contains(Fact.LARGE_TRANSACTION)) {
             return routineRun(byKeys.is(Place.WHOLE) && fitsReceipt(plan), facts, byKeys.reason());
         }
-        return byKeys;
+        if (byKeys.is(Place.LEAF) && facts.contains(Fact.LOCKS_ON_DEMAND)) {
+            // The root of a brief leaf locks all tables beforehand.
+            byKeys = new Choice<>(Place.GATEWAY, "only its rows tell which partitions it locks");
+        }
+        return byKeys.is(Place.GATEWAY) && plan.mayRunVolatileRoutine() && mayMove(facts)
+                ? new Choice<>(Place.WATCHED, byKeys.reason() + ", but its routines may move it")
+                : byKeys;
     }
 
     /// Whether a routine that begins on the gateway is watched, and so may move.
@@ -284,6 +287,7 @@ public record Route(
         }
         // A routine reads later snapshots than the statement, and a commit checks only one.
         if (plan.mayRunVolatileRoutine()
+                || place.isRoutineRun()
                 || (place.commitsOnDelegate() && facts.contains(Fact.ROUTINES_RUN_STATEMENTS))) {
             return new Choice<>(Locks.AT_ONCE, "it can run a trigger or a volatile routine");
         }

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -81,6 +82,13 @@ final class RouteTest {
 
         assertThat(route.place().value()).isEqualTo(expected);
         assertThat(route.commitsItself()).isEqualTo(expected == Route.Place.ROUTINE_WHOLE);
+    }
+
+    @Test
+    void aRoutineRunLocksAtOnceWhateverItsPlanCalls() {
+        Set<Fact> moved = parse("ROUTINES_LED_ELSEWHERE ALLOWS_ROUTINE_RUN STANDS_ALONE");
+
+        assertThat(Route.choose(query(), moved).locks().value()).isEqualTo(Route.Locks.AT_ONCE);
     }
 
     private static Set<Fact> parse(String facts) {

@@ -2,6 +2,7 @@ package io.quorate.tests.sim.locality;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sql.exec.Forwardability;
 import io.quorate.tests.sim.locality.Shop.Placement;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The routes that EXPLAIN prints for a client whose node leads nothing, and where its statements then run.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -84,6 +86,53 @@ class RoutesTest {
         assertThat(routeOf("EXPLAIN VERBOSE " + sql)).startsWith("Route: forwarded");
         assertThat(routeOf("EXPLAIN ANALYZE VERBOSE " + sql))
                 .startsWith("Route: on the gateway (another node cannot run it)");
+    }
+
+    @Test
+    void explainDoesNotCountAsARunAfterARefusal() {
+        shop.ask("PREPARE refused AS UPDATE t SET v = pg_backend_pid() + 1 WHERE id = 2");
+        shop.ask("EXECUTE refused");
+
+        for (int run = 0; run <= Forwardability.RUNS_AFTER_REFUSAL; run++) {
+            assertThat(routeOf("EXPLAIN VERBOSE EXECUTE refused"))
+                    .startsWith("Route: on the gateway (another node cannot run it)");
+        }
+    }
+
+    @Test
+    void aChangeThatLocksPartitionsAsItMeetsThemIsSentOnlyWithItsCommit() {
+        shop.ask("CREATE TABLE parted (id int PRIMARY KEY, v int) PARTITION BY RANGE (id)");
+        shop.ask("CREATE TABLE low PARTITION OF parted FOR VALUES FROM (0) TO (10)");
+        shop.ask("CREATE TABLE high PARTITION OF parted FOR VALUES FROM (10) TO (20)");
+        shop.ask("INSERT INTO parted VALUES (1, 2)");
+        String sql = "UPDATE parted SET id = v WHERE id < 5";
+        assertThat(routeOf("EXPLAIN VERBOSE " + sql))
+                .startsWith("Route: forwarded with its commit");
+        assertThat(isForwarded(sql)).isTrue();
+
+        shop.ask("BEGIN");
+        assertThat(isForwarded(sql)).isFalse();
+        assertThat(routeOf("EXPLAIN VERBOSE " + sql)).startsWith("Route: on the gateway");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT 1", "BEGIN"})
+    void aForwardedStatementReturnsAndTakesTids(String before) {
+        shop.ask(before);
+        long forwarded = shop.counter("quorate_sql_forwarded_total");
+        String tid = shop.ask("UPDATE t SET v = 7 WHERE id < 2 RETURNING ctid").getFirst();
+        assertThat(shop.ask("SELECT ctid FROM t WHERE id < 2")).containsExactly(tid);
+        assertThat(shop.counter("quorate_sql_forwarded_total")).isEqualTo(forwarded + 2);
+
+        // Only the gateway knows the row at a position.
+        String position = shop.ask("SELECT ctid::text FROM t WHERE id < 2").getFirst();
+        shop.ask(
+                "PREPARE placed (tid) AS UPDATE t SET v = v + 1 WHERE id < 3 AND ctid = $1 RETURNING v");
+        assertThat(shop.ask("SELECT v FROM t WHERE ctid = '" + position + "'"))
+                .containsExactly("7");
+        assertThat(shop.ask("EXECUTE placed ('" + position + "')")).containsExactly("8");
+        assertThat(shop.counter("quorate_sql_forwarded_total")).isEqualTo(forwarded + 3);
+        assertThat(shop.ask("EXECUTE placed ('" + position + "')")).isEmpty();
     }
 
     @ParameterizedTest
