@@ -1,5 +1,6 @@
 package io.quorate.region;
 
+import io.quorate.common.env.NodeId;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.engine.EngineDirectory;
 import io.quorate.region.engine.RocksEngine;
@@ -28,6 +29,12 @@ public final class StorageEngines {
     /// @param openFilesMax how many files it keeps open
     public static StorageEngine rocksWithin(Path directory, long memoryBytes, int openFilesMax) {
         return RocksEngine.open(directory, memoryBytes, openFilesMax);
+    }
+
+    /// Opens the engine of a node, which compacts at other times than the nodes with the next ids.
+    public static StorageEngine rocksWithin(
+            Path directory, long memoryBytes, int openFilesMax, NodeId node) {
+        return RocksEngine.open(directory, memoryBytes, openFilesMax, node);
     }
 
     /// For simulated nodes. Each engine that it gives begins with what the one before had flushed, as after a crash.

@@ -184,7 +184,10 @@ public final class QuorateNode implements AutoCloseable {
                             && StorageEngines.setAsideIfCorrupt(engineDirectory);
             StorageEngine engine =
                     StorageEngines.rocksWithin(
-                            engineDirectory, storage.memoryBytes(), descriptors.engineFiles());
+                            engineDirectory,
+                            storage.memoryBytes(),
+                            descriptors.engineFiles(),
+                            env.node());
             belowRaft.onStop(engine::close);
             regions =
                     new RegionStore(

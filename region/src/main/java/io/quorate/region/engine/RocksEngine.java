@@ -2,6 +2,7 @@ package io.quorate.region.engine;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.descriptor.DescriptorBudget;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -167,6 +168,16 @@ public final class RocksEngine implements StorageEngine {
                 directory,
                 memoryBytes,
                 new RocksTuning(Runtime.getRuntime().availableProcessors(), openFilesMax));
+    }
+
+    /// Opens the engine of a node, which compacts at other times than the nodes with the next ids.
+    public static RocksEngine open(
+            Path directory, long memoryBytes, int openFilesMax, NodeId node) {
+        int processors = Runtime.getRuntime().availableProcessors();
+        return open(
+                directory,
+                memoryBytes,
+                new RocksTuning(processors, openFilesMax, RocksTuning.level0FilesOf(node)));
     }
 
     static RocksEngine open(Path directory, long memoryBytes, RocksTuning tuning) {

@@ -1,5 +1,6 @@
 package io.quorate.region.engine;
 
+import io.quorate.common.env.NodeId;
 import io.quorate.region.api.StorageEngine.Family;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
@@ -14,7 +15,12 @@ import org.rocksdb.RateLimiter;
 import org.rocksdb.RateLimiterMode;
 
 /// RocksDB's options for a machine with so many processors. [WriteBacklog] adds those that follow memory and disk.
-record RocksTuning(int processors, int openFilesMax) {
+///
+/// @param level0Files the number of files in level 0 at which rows are compacted
+record RocksTuning(int processors, int openFilesMax, int level0Files) {
+    /// RocksDB's default.
+    static final int LEVEL0_FILES = 4;
+
     /// Four times RocksDB's default: scans cost a seventh less, and searches no more.
     static final int BLOCK_BYTES = 16 << 10;
 
@@ -53,6 +59,16 @@ record RocksTuning(int processors, int openFilesMax) {
     private static final int TUNING_RANGE = 20;
 
     private static final long REFILL_MICROS = 10_000;
+
+    RocksTuning(int processors, int openFilesMax) {
+        this(processors, openFilesMax, LEVEL0_FILES);
+    }
+
+    /// Returns a node's number of files that starts a compaction: 3, 4 or 5. The replicas of a region
+    /// flush at about the same times, and would otherwise all compact together.
+    static int level0FilesOf(NodeId node) {
+        return LEVEL0_FILES - 1 + Math.floorMod(node.value(), 3);
+    }
 
     /// Flushes and compactions at once. RocksDB gives a quarter to flushes, and runs several compactions only when behind.
     int backgroundJobs() {
@@ -128,6 +144,7 @@ record RocksTuning(int processors, int openFilesMax) {
         return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(withoutSetter)
                 .setMemtableWholeKeyFiltering(hasMisses)
                 .setMemtablePrefixBloomSizeRatio(hasMisses ? MEMTABLE_BLOOM_RATIO : 0)
+                .setLevel0FileNumCompactionTrigger(hasRows ? level0Files : LEVEL0_FILES)
                 .setTableFormatConfig(table)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
     }

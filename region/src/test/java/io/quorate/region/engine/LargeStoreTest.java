@@ -3,6 +3,7 @@ package io.quorate.region.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.SstFormat;
@@ -12,6 +13,7 @@ import io.quorate.testing.Tier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.ToLongFunction;
@@ -134,6 +136,21 @@ class LargeStoreTest {
                 .hasSizeGreaterThanOrEqualTo(6)
                 .extracting(CompactionPriority::niceOf)
                 .containsOnly(expected);
+    }
+
+    @Test
+    void threeNodesCompactAfterDifferentNumbersOfFlushes() throws RocksDBException {
+        List<Integer> triggers = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            try (RocksEngine engine =
+                    RocksEngine.open(directory.resolve("n" + id), 32 << 20, 100, new NodeId(id))) {
+                triggers.add(
+                        engine.db()
+                                .getOptions(engine.handle(Family.WRITE))
+                                .level0FileNumCompactionTrigger());
+            }
+        }
+        assertThat(triggers).containsExactlyInAnyOrder(3, 4, 5);
     }
 
     /// A file's properties name its compression by RocksDB's code for it.
