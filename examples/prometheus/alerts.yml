@@ -217,6 +217,12 @@ groups:
         annotations:
           summary: "A transaction on {{ $labels.instance }} has held back garbage collection for {{ $value | humanizeDuration }}"
           description: "Old row versions accumulate. Look for the earliest xact_start in pg_stat_activity, and at SHOW JOBS."
+      - alert: QuorateGarbageCollectionBehind
+        expr: quorate_region_sweep_lag_seconds > 1800
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is {{ $value | humanizeDuration }} behind in deleting old row versions"
+          description: "They take disk space and slow scans. Check the node's CPU and disk, or add nodes."
       - alert: QuorateStatementErrors
         expr: sum by (job) (rate(quorate_sql_statement_errors_total[5m])) > 1 + 0.05 * sum by (job) (rate(quorate_sql_statement_seconds_count[5m]))
         for: 10m

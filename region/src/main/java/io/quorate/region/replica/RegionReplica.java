@@ -42,6 +42,7 @@ import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.HeldLocks;
+import io.quorate.region.mvcc.SweepStep;
 import io.quorate.region.replica.ReplicaContext.Births;
 import io.quorate.region.replica.WritePipeline.Work;
 import io.quorate.region.replica.concurrency.Latches;
@@ -56,7 +57,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -270,14 +270,14 @@ public final class RegionReplica {
         }
     }
 
-    /// Whether something is left to [sweep][#sweep].
+    /// Whether something is left to [sweep][#sweepPage].
     public boolean isSweepBehind() {
         return sweeper.isBehind();
     }
 
-    /// Deletes what nobody can see any more. Takes its time, unless it is stopped.
-    public void sweep(BooleanSupplier stopped) {
-        sweeper.run(stopped);
+    /// Deletes the next page of versions that no read can see any more.
+    public SweepStep sweepPage() {
+        return sweeper.step();
     }
 
     /// Has the log keep the locks that only this leader has, if it can within a second.

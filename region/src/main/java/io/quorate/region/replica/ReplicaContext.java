@@ -74,7 +74,7 @@ public record ReplicaContext(
         void locksChanged();
     }
 
-    /// Has regions [swept][RegionReplica#sweep] before long. Must not block.
+    /// Has regions [swept][RegionReplica#sweepPage] before long. Must not block.
     public interface Sweeps {
         void wanted(RegionId region);
     }

@@ -1,18 +1,17 @@
 package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.env.Env;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.HeadUpdates;
+import io.quorate.region.mvcc.SweepStep;
 import io.quorate.region.replica.state.ChangeIndex;
 import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes what nobody can see any more from a replica's data, a page at a time. Each replica does so by
@@ -20,11 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class Sweeper {
     private static final int PAGE_RECORDS = 512;
 
-    /// It rests so many times as long as it works, for the sake of those who wait for answers.
-    private static final int REST_SHARE = 4;
-
-    /// After a page that was mostly live, as after a load. Where the sweep falls behind, pages cease to be so.
-    private static final int CLEAN_REST_SHARE = 48;
+    /// The records that a sweep examines for each record that is written meanwhile. Sweeps are half
+    /// a history window apart, and each walks up to two windows, so four would only just suffice.
+    private static final int RECORDS_PER_WRITE = 6;
 
     /// A sweep is worth it when that part of a region's history was written anew, or so many records.
     private static final int GARBAGE_SHARE = 10;
@@ -35,13 +32,34 @@ final class Sweeper {
     private static final long LARGE_BYTES = 1 << 20;
 
     private static final int DELETE_BYTES = 64;
-    private static final long INSTALL_WAIT_NANOS = 50_000_000L;
 
     private final ReplicaContext context;
     private final RegionMachine machine;
 
     /// How many records the last sweep left; zero if there was none since the node started.
     private volatile long kept;
+
+    /// The sweep under way. Owned by the region's sweep thread.
+    private @Nullable Pass pass;
+
+    /// One walk through the region's history.
+    private static final class Pass {
+        /// The safe point of its first page. Later pages may have a later one.
+        final Timestamp until;
+
+        final long unsweptAtStart;
+        final SweptKeys swept = new SweptKeys();
+        ByteSlice from;
+        @Nullable ByteSlice unjudged;
+        long examined;
+        long deleted;
+
+        Pass(RegionMachine machine) {
+            until = machine.retention().collected();
+            unsweptAtStart = machine.unswept();
+            from = machine.descriptor().range().start();
+        }
+    }
 
     Sweeper(ReplicaContext context, RegionMachine machine) {
         this.context = context;
@@ -68,51 +86,66 @@ final class Sweeper {
         return swept.isBefore(machine.retention().collected());
     }
 
-    /// Goes through the region's history, unless it is stopped.
-    void run(BooleanSupplier stopped) {
-        Env env = context.env();
-        Timestamp until = machine.retention().collected();
-        long left = 0;
-        SweptKeys swept = new SweptKeys();
-        ByteSlice from = machine.descriptor().range().start();
-        ByteSlice unjudged = null;
-
-        while (from != null) {
-            // An installed snapshot is swept anew.
-            if (stopped.getAsBoolean() || !machine.lifecycle().isActive()) {
-                return;
-            }
-            if (!context.data().installs().tryBeginPage()) {
-                env.tasks().sleepNanos(INSTALL_WAIT_NANOS);
-                continue;
-            }
-            long began = env.clock().nanos();
-            boolean isClean;
-            try {
-                KeyRange rest = new KeyRange(from, machine.descriptor().range().end());
-                if (rest.isEmpty()) {
-                    break;
-                }
-                GarbageScan.Page page = sweepPage(rest, until, unjudged);
-                swept.add(page);
-                left += page.records() - page.garbage().writes().size();
-                isClean = page.garbage().writes().size() < page.records() / GARBAGE_SHARE;
-                from = page.resumeAt();
-                unjudged = page.unjudged();
-            } finally {
-                context.data().installs().endPage();
-            }
-            long restNanos =
-                    (isClean ? CLEAN_REST_SHARE : REST_SHARE) * (env.clock().nanos() - began);
-            // A page takes no simulated time, but other work must run between pages there too.
-            env.tasks().sleepNanos(from == null ? restNanos : Math.max(1, restNanos));
+    /// Sweeps the next page of the region's history, or the first of a new sweep.
+    SweepStep step() {
+        // An installed snapshot is swept anew.
+        if (!machine.lifecycle().isActive()) {
+            pass = null;
+            return SweepStep.ENDED;
         }
-        swept.markIn(context.engine());
-        ChangeIndex.trim(context.engine(), machine.descriptor().id(), until);
-        kept = Math.max(0, left);
-        swept.subtractFrom(machine.size());
+        if (!context.data().installs().tryBeginPage()) {
+            return SweepStep.BLOCKED;
+        }
+        Pass current = pass == null ? new Pass(machine) : pass;
+        // A page that fails ends its sweep.
+        pass = null;
+        boolean hasMore;
+        try {
+            hasMore = advance(current);
+        } finally {
+            context.data().installs().endPage();
+        }
+        if (!hasMore) {
+            finish(current);
+            return SweepStep.ENDED;
+        }
+        pass = current;
+        long written = machine.unswept() - current.unsweptAtStart;
+        return current.examined < RECORDS_PER_WRITE * written
+                ? SweepStep.BEHIND_WRITES
+                : SweepStep.ON_PACE;
+    }
+
+    /// Sweeps one page, and returns whether another follows.
+    private boolean advance(Pass current) {
+        KeyRange range = machine.descriptor().range();
+        if (!range.contains(current.from)) {
+            return false;
+        }
+        GarbageScan.Page page =
+                sweepPage(
+                        new KeyRange(current.from, range.end()),
+                        machine.retention().collected(),
+                        current.unjudged);
+        current.swept.add(page);
+        current.examined += page.records();
+        current.deleted += page.garbage().writes().size();
+        current.unjudged = page.unjudged();
+        ByteSlice next = page.resumeAt();
+        if (next != null) {
+            current.from = next;
+        }
+        return next != null;
+    }
+
+    private void finish(Pass ended) {
+        RegionId region = machine.descriptor().id();
+        ended.swept.markIn(context.engine());
+        ChangeIndex.trim(context.engine(), region, ended.until);
+        kept = Math.max(0, ended.examined - ended.deleted);
+        ended.swept.subtractFrom(machine.size());
         EngineBatch record = new EngineBatch();
-        RegionRecords.putSwept(record, machine.descriptor().id(), until);
+        RegionRecords.putSwept(record, region, ended.until);
         context.engine().write(record);
     }
 
