@@ -47,10 +47,11 @@ final class ProcedureParts implements PartSender {
     @Override
     public boolean isAvailable() {
         // Each command asks, so the facts of the session are read only where they matter.
-        Set<Fact> known = isLedHere ? EnumSet.of(Fact.LED_HERE) : facts.ofPart();
+        Set<Fact> known = EnumSet.noneOf(Fact.class);
+        Fact.LED_HERE.addIf(isLedHere, known);
         Fact.IS_WATCHED.addIf(routines.isWatching(), known);
         Fact.CAME_BACK_LATELY.addIf(routines.hasSent(), known);
-        return Route.mayMove(known);
+        return Route.mayMove(known.isEmpty() ? facts.ofPart() : known);
     }
 
     @Override
