@@ -572,10 +572,12 @@ class ForwardingFaultsTest {
         client.run("SELECT * FROM accounts");
         client.run("RESET statement_forwarding");
         // Each has a row on every node, so they run as siblings. The last two repeat rows.
-        String update =
-                "UPDATE accounts SET balance = balance + 1 WHERE id IN (%d, %d, %d) RETURNING balance";
         String[] updates = new String[6];
-        Arrays.setAll(updates, i -> update.formatted(1 + i % 4, 5 + i % 4, 9 + i % 4));
+        for (int i = 0; i < updates.length; i++) {
+            updates[i] =
+                    "UPDATE accounts SET balance = balance + 1 WHERE id IN (%d, %d, %d) RETURNING balance"
+                            .formatted(1 + i % 4, 5 + i % 4, 9 + i % 4);
+        }
         client.run("BEGIN");
         // The first change of a transaction runs alone.
         await(client.start(Arrays.copyOf(updates, 2)));
