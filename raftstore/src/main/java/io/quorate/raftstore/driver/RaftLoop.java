@@ -9,6 +9,7 @@ import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.liveness.Probe;
 import io.quorate.raftstore.log.EntryCache;
 import io.quorate.raftstore.log.LogRead;
+import io.quorate.raftstore.raft.message.Snapshot;
 import io.quorate.raftstore.snapshot.SnapshotFiles;
 import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
@@ -325,7 +326,10 @@ public final class RaftLoop {
 
     private void arrived(LoopEvent.SnapshotArrived arrived) {
         Replica replica = replicas.get(arrived.group());
-        if (replica != null) {
+        Snapshot snapshot = arrived.install().snapshot();
+        // The replica may have dropped the file since this announcement was posted.
+        if (replica != null
+                && files.isAvailable(new Key(arrived.group(), snapshot.index(), snapshot.term()))) {
             replica.snapshotArrived(arrived.install());
             touched(replica);
         }
@@ -333,7 +337,8 @@ public final class RaftLoop {
 
     /// Deletes a snapshot's file, elsewhere: this thread does not wait for disks.
     void drop(Key key) {
-        env.tasks().start("drop-snapshot", () -> files.delete(key));
+        files.withdraw(key);
+        env.tasks().start("drop-snapshot", () -> files.deleteWithdrawn(key));
     }
 
     private void tick() {

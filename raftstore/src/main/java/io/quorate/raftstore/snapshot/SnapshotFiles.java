@@ -13,16 +13,31 @@ import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// The snapshots that lie in a node's directory, on their way in: `.part` while chunks come, `.whole`
 /// from then until they are installed.
+///
+/// A whole file is *available* from its completion until its replica withdraws it. Only an available
+/// file may be installed, and it is never deleted. A sender can offer the same snapshot again, so
+/// this would otherwise halt the node:
+///
+/// 1. The replica cannot take the snapshot now, and starts a task to delete the file.
+/// 2. The snapshot is announced again, and the replica begins to install it.
+/// 3. The task deletes the file.
 public final class SnapshotFiles {
     private static final String DIRECTORY = "snapshots";
     private static final String PART = ".part";
     private static final String WHOLE = ".whole";
 
     private final Disk disk;
+    private final Set<Key> available = ConcurrentHashMap.newKeySet();
+
+    /// Keeps the completion of a whole file apart from the deletion of one.
+    private final ReentrantLock lock = new ReentrantLock();
 
     public SnapshotFiles(Disk disk) {
         this.disk = disk;
@@ -63,13 +78,37 @@ public final class SnapshotFiles {
         }
     }
 
-    /// Forgets everything about a snapshot, whole or not.
-    public void delete(Key key) {
+    /// Whether a snapshot has arrived whole since the node started, and has not been withdrawn.
+    public boolean isAvailable(Key key) {
+        return available.contains(key);
+    }
+
+    /// Ends a snapshot's availability, so that [#deleteWithdrawn] can follow. Does not block.
+    public void withdraw(Key key) {
+        available.remove(key);
+    }
+
+    /// Deletes a snapshot's whole file, unless it has become available again.
+    public void deleteWithdrawn(Key key) {
+        lock.lock();
         try {
-            disk.delete(path(key, WHOLE));
-            disk.delete(path(key, PART));
+            if (!isAvailable(key)) {
+                disk.delete(path(key, WHOLE));
+            }
         } catch (IOException e) {
             throw failed(path(key, WHOLE), e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Deletes what a failed transfer has left.
+    void delete(Key key) {
+        deleteWithdrawn(key);
+        try {
+            disk.delete(path(key, PART));
+        } catch (IOException e) {
+            throw failed(path(key, PART), e);
         }
     }
 
@@ -109,12 +148,14 @@ public final class SnapshotFiles {
             bytes += piece.data().length();
         }
         Check.that(bytes == part.offset(), "a whole snapshot has all its bytes");
-        disk.rename(path(key, PART), path(key, WHOLE));
-        disk.syncDirectory(DIRECTORY);
-    }
-
-    boolean isWhole(Key key) {
-        return disk.exists(path(key, WHOLE));
+        lock.lock();
+        try {
+            disk.rename(path(key, PART), path(key, WHOLE));
+            disk.syncDirectory(DIRECTORY);
+            available.add(key);
+        } finally {
+            lock.unlock();
+        }
     }
 
     private static String path(Key key, String suffix) {

@@ -128,7 +128,7 @@ public final class SnapshotReceiver {
             return verdict;
         }
         Key key = offer.key();
-        if (files.isWhole(key)) {
+        if (files.isAvailable(key)) {
             inbox.arrived(offer.group(), offer.install());
             return new SnapshotReply.Received();
         }

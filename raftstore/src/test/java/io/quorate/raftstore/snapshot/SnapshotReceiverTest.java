@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.BlockCompression;
+import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.SnapshotSource;
@@ -16,6 +17,7 @@ import io.quorate.raftstore.wire.SnapshotRequest.Chunk;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import io.quorate.raftstore.wire.TransferStep;
 import io.quorate.sim.SimWorld;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +89,27 @@ class SnapshotReceiverTest {
             assertThat(content.next()).isEqualTo(ByteSlice.utf8("two"));
             assertThat(content.next()).isNull();
         }
+    }
+
+    @Test
+    void aLateDeletionSparesTheFileOfARepeatedOffer() throws IOException {
+        SnapshotRequest.Offer offer = new SnapshotRequest.Offer(KEY.group(), INSTALL);
+        for (int transfer = 0; transfer < 2; transfer++) {
+            files.withdraw(KEY);
+            assertThat(handle(offer)).isEqualTo(new SnapshotReply.Continue(0));
+            handle(Chunk.of(KEY, 0, ByteSlice.utf8("one")));
+            handle(new SnapshotRequest.Finish(KEY, 3));
+        }
+        Env env = world.machine(new NodeId(2)).env();
+        world.run(env, () -> files.deleteWithdrawn(KEY));
+
+        assertThat(handle(offer)).isEqualTo(new SnapshotReply.Received());
+        try (SnapshotSource whole = files.whole(KEY)) {
+            assertThat(whole.index()).isEqualTo(KEY.index());
+        }
+        files.withdraw(KEY);
+        world.run(env, () -> files.deleteWithdrawn(KEY));
+        assertThat(env.disk().list("snapshots")).isEmpty();
     }
 
     @Test
