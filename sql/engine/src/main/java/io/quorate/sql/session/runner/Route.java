@@ -150,7 +150,11 @@ public record Route(
     }
 
     private static Choice<Place> routineRun(boolean couldCommit, Set<Fact> facts, String reason) {
-        boolean commits = couldCommit && !facts.contains(Fact.ROUTINES_NEED_ROOT);
+        // An optimistic commit can fail on a key after the client should have had the rows.
+        boolean commits =
+                couldCommit
+                        && !facts.contains(Fact.ROUTINES_NEED_ROOT)
+                        && !facts.contains(Fact.OPTIMISTIC_MODE);
         return new Choice<>(commits ? Place.ROUTINE_WHOLE : Place.ROUTINE_LEAF, reason);
     }
 
