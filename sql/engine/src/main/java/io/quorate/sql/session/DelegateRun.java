@@ -223,16 +223,19 @@ final class DelegateRun {
                                 ? null
                                 : leaders.correctionOf(request.routedBy()),
                         work.isMisplaced());
-        if (clientError != null) {
-            return new ForwardReply.Failed(clientError, remains);
-        }
         if (results.isEmpty()) {
-            return new ForwardReply.Returned(refusal == null ? Refusal.PASSING : refusal, remains);
+            return clientError != null
+                    ? new ForwardReply.Failed(clientError, remains)
+                    : new ForwardReply.Returned(
+                            refusal == null ? Refusal.PASSING : refusal, remains);
         }
         return new ForwardReply.Ran(
                 List.copyOf(results),
                 refusal,
                 isCommitted,
+                // A routine run has one statement, so an error after a result is that of the
+                // commit.
+                clientError,
                 List.copyOf(used),
                 hiddenRows,
                 work.tableLocks(),

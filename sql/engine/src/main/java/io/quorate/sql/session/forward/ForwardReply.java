@@ -31,6 +31,8 @@ public sealed interface ForwardReply {
     ///
     /// @param refusalOfNext why the statement after them came back, if one did
     /// @param isCommitted whether the delegate has committed writes
+    /// @param commitError the error in which the commit of a routine run has ended. The client gets it
+    ///     after the rows, as if the gateway had committed
     /// @param used the sequence values that the statements used
     /// @param hiddenRows the next number for a row without a primary key
     /// @param tableLocks those that a leaf held at its end
@@ -40,6 +42,7 @@ public sealed interface ForwardReply {
             List<Result> results,
             @Nullable Refusal refusalOfNext,
             boolean isCommitted,
+            @Nullable ClientError commitError,
             List<Values> used,
             int hiddenRows,
             List<NestedTables.Lock> tableLocks,

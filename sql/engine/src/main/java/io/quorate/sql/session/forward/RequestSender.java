@@ -163,6 +163,10 @@ final class RequestSender {
         if (ran.isCommitted()) {
             transactions.completion().noteCommittedElsewhere();
         }
+        ForwardReply.ClientError commitError = ran.commitError();
+        if (commitError != null) {
+            transactions.completion().noteCommitFailedElsewhere(commitError.toException());
+        }
         for (Notification each : ran.notifications()) {
             transactions.channels().send(each.channel(), each.payload());
         }

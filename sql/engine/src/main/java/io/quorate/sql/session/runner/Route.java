@@ -150,11 +150,7 @@ public record Route(
     }
 
     private static Choice<Place> routineRun(boolean couldCommit, Set<Fact> facts, String reason) {
-        // An optimistic commit can fail on a key after the client should have had the rows.
-        boolean commits =
-                couldCommit
-                        && !facts.contains(Fact.ROUTINES_NEED_ROOT)
-                        && !facts.contains(Fact.OPTIMISTIC_MODE);
+        boolean commits = couldCommit && !facts.contains(Fact.ROUTINES_NEED_ROOT);
         return new Choice<>(commits ? Place.ROUTINE_WHOLE : Place.ROUTINE_LEAF, reason);
     }
 

@@ -35,6 +35,9 @@ public final class TransactionCompletion {
     /// Whether the transaction's only statement has committed it ahead of the Sync.
     private boolean isCommitted;
 
+    /// The error with which another node has failed to commit that statement.
+    private @Nullable QuorateException remoteCommitError;
+
     TransactionCompletion(
             ActiveTransaction active,
             TransactionBlock block,
@@ -78,6 +81,9 @@ public final class TransactionCompletion {
         InternalTransaction open = active.current();
         SchemaTransaction own = active.changes();
         try {
+            if (remoteCommitError != null) {
+                throw remoteCommitError;
+            }
             if (open != null) {
                 listeners.forEach(TransactionListener::beforeCommit);
                 checkDeferred.run();
@@ -127,6 +133,12 @@ public final class TransactionCompletion {
     public void noteCommittedElsewhere() {
         isCommitted = true;
         client.afterCommit();
+    }
+
+    /// Notes that another node has run the transaction's only statement and failed to commit it.
+    /// [#commit] throws the error.
+    public void noteCommitFailedElsewhere(QuorateException error) {
+        remoteCommitError = error;
     }
 
     /// Does nothing if the statement has no transaction.
@@ -224,6 +236,7 @@ public final class TransactionCompletion {
 
     private void forget(boolean committed) {
         isCommitted = false;
+        remoteCommitError = null;
         block.end();
         active.end();
         savepoints.keep(0);

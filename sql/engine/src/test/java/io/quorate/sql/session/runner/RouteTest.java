@@ -76,7 +76,6 @@ final class RouteTest {
                     ROUTINE_WHOLE | ROUTINES_LED_ELSEWHERE ALLOWS_ROUTINE_RUN STANDS_ALONE
                     ROUTINE_LEAF  | ROUTINES_LED_ELSEWHERE ALLOWS_ROUTINE_RUN STANDS_ALONE COMMIT_BOUND_TO_SESSION
                     ROUTINE_LEAF  | ROUTINES_LED_ELSEWHERE ALLOWS_ROUTINE_RUN STANDS_ALONE ROUTINES_NEED_ROOT
-                    ROUTINE_LEAF  | ROUTINES_LED_ELSEWHERE ALLOWS_ROUTINE_RUN STANDS_ALONE OPTIMISTIC_MODE
                     """)
     void factsChooseTheRequestOfACallOrPart(Route.Place expected, String facts) {
         Route route = Route.chooseForRoutine(parse(facts));
