@@ -45,6 +45,7 @@ import io.quorate.region.closed.QuietRegions;
 import io.quorate.region.closed.TimestampCloser;
 import io.quorate.region.codec.CommitNotice;
 import io.quorate.region.codec.ReadIndexRequest;
+import io.quorate.region.expiry.HistoryExpiry;
 import io.quorate.region.internal.OverdueNotices;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCallCodec;
@@ -105,6 +106,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private volatile @Nullable KeyRange systemKeys;
     private final FlushLoop flushLoop;
     private final SweepLoop sweepLoop;
+    private final HistoryExpiry expiry;
     private final ReclaimLoop reclaimLoop;
     private final EngineMonitor monitor;
     private final ClosedRecorder recorder;
@@ -166,12 +168,17 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         faults,
                         programs,
                         flushLoop,
-                        sweepLoop,
+                        this::collected,
                         options.garbageMin(),
                         strays::commit,
                         ReplicaMetrics.of(env.metrics()),
                         new OverdueNotices(),
                         new AtomicLong());
+        expiry = new HistoryExpiry(context, this::invalidateSizes);
+        env.metrics()
+                .gauge(
+                        "quorate_region_sweep_lag_seconds",
+                        () -> Math.max(sweepLoop.lagSeconds(), expiry.lagSeconds()));
         recorder = new ClosedRecorder(env, groups);
         closer = new TimestampCloser(env, oracle, groups.changes().reader(), replicas, recorder);
         notices = new CommitNotices(env, groups, strays, replicas);
@@ -225,6 +232,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         opener = started;
         components.start(flushLoop::start, flushLoop::stop);
         components.start(sweepLoop::start, sweepLoop::stop);
+        components.start(expiry::start, expiry::stop);
         components.start(monitor::start, monitor::stop);
         components.start(() -> admission.start(replicas::get), admission::stop);
         components.start(reclaimLoop::start, reclaimLoop::stop);
@@ -594,6 +602,20 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         closed = true;
         maintenance.close();
         engine.stopWaiting();
+    }
+
+    private void collected(RegionId region) {
+        sweepLoop.wanted(region);
+        expiry.collected();
+    }
+
+    private void invalidateSizes(KeyRange keys) {
+        for (RegionId region : context.data().ranges().in(keys)) {
+            RegionReplica replica = replicas.get(region);
+            if (replica != null) {
+                replica.size().invalidate();
+            }
+        }
     }
 
     private void mergedAway(RegionId region) {

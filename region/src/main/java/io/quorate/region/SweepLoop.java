@@ -7,7 +7,6 @@ import io.quorate.common.env.Tasks;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.mvcc.SweepStep;
 import io.quorate.region.replica.RegionReplica;
-import io.quorate.region.replica.ReplicaContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A thread rests after each page, except while one of its regions is written faster than it is
 /// swept.
-final class SweepLoop implements ReplicaContext.Sweeps {
+final class SweepLoop {
     private static final long IDLE_NANOS = 3_600_000_000_000L;
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long INSTALL_WAIT_NANOS = 50_000_000L;
@@ -45,11 +44,10 @@ final class SweepLoop implements ReplicaContext.Sweeps {
         for (int i = 0; i < Math.clamp(processors / PROCESSORS_PER_THREAD, 1, THREADS_MAX); i++) {
             workers.add(new Worker());
         }
-        env.metrics().gauge("quorate_region_sweep_lag_seconds", this::lagSeconds);
     }
 
-    @Override
-    public void wanted(RegionId region) {
+    /// Has a region swept before long. Does not block.
+    void wanted(RegionId region) {
         workers.get(Math.floorMod(region.value(), workers.size())).wanted.post(Optional.of(region));
     }
 
@@ -72,7 +70,7 @@ final class SweepLoop implements ReplicaContext.Sweeps {
     }
 
     /// Returns for how long the oldest unfinished sweep has been due.
-    private long lagSeconds() {
+    long lagSeconds() {
         long nowNanos = env.clock().nanos();
         long lagNanos = 0;
         for (Worker worker : workers) {
@@ -95,6 +93,9 @@ final class SweepLoop implements ReplicaContext.Sweeps {
 
         /// The sweeps that begin when their region's running one has ended.
         private final Map<RegionId, Long> queued = new TreeMap<>();
+
+        /// When each region whose last page has failed is tried again.
+        private final Map<RegionId, Long> retryAtNanos = new TreeMap<>();
 
         private boolean isBehind;
 
@@ -132,10 +133,15 @@ final class SweepLoop implements ReplicaContext.Sweeps {
             isBehind = false;
             for (RegionId region : List.copyOf(running.keySet())) {
                 long beganNanos = env.clock().nanos();
-                SweepStep step = stopped ? null : attemptPage(region);
-                if (step == null) {
+                if (stopped || retryAtNanos.getOrDefault(region, beganNanos) - beganNanos > 0) {
                     continue;
                 }
+                SweepStep step = attemptPage(region);
+                if (step == null) {
+                    retryAtNanos.put(region, beganNanos + RETRY_NANOS);
+                    continue;
+                }
+                retryAtNanos.remove(region);
                 waitNanos = Math.min(waitNanos, step == SweepStep.BLOCKED ? INSTALL_WAIT_NANOS : 0);
                 isBehind |= step == SweepStep.BEHIND_WRITES;
                 if (step == SweepStep.ENDED) {

@@ -57,7 +57,18 @@ class MergeTest extends ReshapedStores {
     }
 
     @Test
+    void oneRecordIsWorthCollectingOnceHistoryIsInGenerations() {
+        start();
+        assertThat(garbage()).isZero();
+
+        commit("a", "small");
+
+        assertThat(garbage()).isOne();
+    }
+
+    @Test
     void aRegionOfFewLargeRowsIsWorthSweeping() {
+        clusterVersion = 5;
         start();
         commit("a", "small");
         assertThat(garbage()).isZero();

@@ -4,6 +4,7 @@ import static io.quorate.region.testing.RegionCluster.NODES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.MemberChange;
@@ -52,6 +53,8 @@ abstract class ReshapedStores {
     boolean mergesManual;
     boolean keepsMembers;
 
+    int clusterVersion = VersionRange.SUPPORTED.newest();
+
     @AfterEach
     void closeCluster() {
         assertThat(cluster.world().halts()).isEmpty();
@@ -71,7 +74,8 @@ abstract class ReshapedStores {
         cluster =
                 new RegionCluster(1, options, RegionFaults.NONE, snapshots)
                         .splitting(SOON)
-                        .merging(policy);
+                        .merging(policy)
+                        .atVersion(clusterVersion);
         if (keepsMembers) {
             cluster.keepingMembers();
         }

@@ -2,7 +2,7 @@ package io.quorate.region.cache;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Priority;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,18 +39,18 @@ public final class CachedRows {
         writes.incrementAndGet();
     }
 
-    /// @param updates by key; asked for only if anything is cached
-    void endWrite(Supplier<? extends Map<ByteSlice, ? extends HeadUpdate>> updates) {
+    /// @param updates one for each key; asked for only if anything is cached
+    void endWrite(Supplier<List<HeadUpdate>> updates) {
         update(updates);
         writes.incrementAndGet();
     }
 
     /// For garbage that a sweep has deleted. No answer depends on whether a head still has it.
-    public void update(Supplier<? extends Map<ByteSlice, ? extends HeadUpdate>> updates) {
+    public void update(Supplier<List<HeadUpdate>> updates) {
         if (isUsed || !spans.isEmpty()) {
-            Map<ByteSlice, ? extends HeadUpdate> byKey = updates.get();
+            List<HeadUpdate> byKey = updates.get();
             int current = owner;
-            byKey.forEach((key, update) -> cache.update(current, key, update));
+            byKey.forEach(update -> cache.update(current, update.key(), update));
             spans.update(byKey);
         }
     }

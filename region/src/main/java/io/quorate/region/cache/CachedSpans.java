@@ -109,16 +109,16 @@ public final class CachedSpans {
         }
     }
 
-    void update(Map<ByteSlice, ? extends HeadUpdate> updates) {
+    void update(List<HeadUpdate> updates) {
         if (isEmpty) {
             return;
         }
         lock.lock();
         try {
-            updates.forEach((key, update) -> {
-                Span span = holding(key);
+            updates.forEach(update -> {
+                Span span = holding(update.key());
                 if (span != null) {
-                    span.update(key, update);
+                    span.update(update.key(), update);
                 }
             });
         } finally {

@@ -101,7 +101,7 @@ public final class ReplicaCache {
     /// The write is in the engine.
     ///
     /// @param updates to cached heads, by key; evaluated only if any are cached
-    public void endWrite(Supplier<? extends Map<ByteSlice, ? extends HeadUpdate>> updates) {
+    public void endWrite(Supplier<List<HeadUpdate>> updates) {
         rows.endWrite(updates);
         lock.lock();
         try {

@@ -6,6 +6,7 @@ import io.quorate.region.api.EngineBatch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToIntFunction;
 
 /// A batch as the bytes that RocksDB itself makes of one: eight bytes of sequence number (filled in
 /// by RocksDB), four of count, both little-endian; then per write a type, the number of the column
@@ -24,13 +25,13 @@ final class BatchBytes {
 
     private BatchBytes() {}
 
-    /// @param familyIds RocksDB's numbers of the families, by ordinal
-    static byte[] of(EngineBatch batch, int[] familyIds) {
+    /// @param familyId returns RocksDB's number of a write's column family
+    static byte[] of(EngineBatch batch, ToIntFunction<EngineBatch.Write> familyId) {
         List<EngineBatch.Write> writes = lastWritesInKeyOrder(batch);
         int bytes = HEADER_BYTES;
         for (EngineBatch.Write write : writes) {
             ByteSlice value = write.value();
-            bytes += 1 + ByteWriter.varLongBytes(familyIds[write.family().ordinal()]);
+            bytes += 1 + ByteWriter.varLongBytes(familyId.applyAsInt(write));
             bytes +=
                     ByteWriter.sizeOf(write.key()) + (value == null ? 0 : ByteWriter.sizeOf(value));
         }
@@ -40,7 +41,7 @@ final class BatchBytes {
         for (EngineBatch.Write write : writes) {
             ByteSlice value = write.value();
             out.putByte(value == null ? DELETION : VALUE);
-            out.putVarInt(familyIds[write.family().ordinal()]);
+            out.putVarInt(familyId.applyAsInt(write));
             out.putBytes(write.key());
             if (value != null) {
                 out.putBytes(value);

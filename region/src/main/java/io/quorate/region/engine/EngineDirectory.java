@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 /// The directory an engine lives in, and the file in it that says which format its records have.
 public final class EngineDirectory {
     /// Grows when an older release could no longer read the records.
-    static final int FORMAT = 1;
+    static final int FORMAT = 2;
+
+    /// The format of a directory without [ColumnFamily#HISTORY].
+    private static final int FORMAT_WITHOUT_HISTORY = 1;
 
     private static final Logger log = LoggerFactory.getLogger(EngineDirectory.class);
     private static final String FORMAT_FILE = "QUORATE-FORMAT";
@@ -104,7 +107,7 @@ public final class EngineDirectory {
         try {
             PrivateFiles.createDirectory(directory);
             if (!Files.exists(file)) {
-                writeFormat(file);
+                writeFormat(file, FORMAT_WITHOUT_HISTORY);
             }
             int found = readFormat(file);
             if (found > FORMAT) {
@@ -119,9 +122,31 @@ public final class EngineDirectory {
                         .withHint("Start the release that wrote it, or a newer one.");
             }
         } catch (IOException e) {
-            throw new QuorateException(
-                    ErrorCode.IO_ERROR, "cannot use the data directory " + directory, e);
+            throw unusable(e);
         }
+    }
+
+    /// Returns whether the database may have the column family of the history.
+    boolean hasHistoryFormat() {
+        try {
+            return readFormat(directory.resolve(FORMAT_FILE)) > FORMAT_WITHOUT_HISTORY;
+        } catch (IOException e) {
+            throw unusable(e);
+        }
+    }
+
+    /// Makes older releases refuse the directory, before the column family of the history is created.
+    void raiseFormat() {
+        try {
+            writeFormat(directory.resolve(FORMAT_FILE), FORMAT);
+        } catch (IOException e) {
+            throw unusable(e);
+        }
+    }
+
+    private QuorateException unusable(IOException cause) {
+        return new QuorateException(
+                ErrorCode.IO_ERROR, "cannot use the data directory " + directory, cause);
     }
 
     /// Unpacks RocksDB's library here, loads it, and deletes the file. RocksDB itself would leave 17 MB in
@@ -168,9 +193,9 @@ public final class EngineDirectory {
         }
     }
 
-    private void writeFormat(Path file) throws IOException {
+    private void writeFormat(Path file, int format) throws IOException {
         Path fresh = directory.resolve(FORMAT_FILE + ".new");
-        byte[] text = (FORMAT + "\n").getBytes(StandardCharsets.US_ASCII);
+        byte[] text = (format + "\n").getBytes(StandardCharsets.US_ASCII);
         try (FileChannel channel =
                 FileChannel.open(
                         fresh,

@@ -12,14 +12,12 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.layout.TieredLock;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -35,6 +33,7 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.HyperClockCache;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Options;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -44,7 +43,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 
-/// The engine on RocksDB: a column family per [Family], no write-ahead log, atomic flushes.
+/// The engine on RocksDB: its [column families][ColumnFamily], no write-ahead log, atomic flushes.
 ///
 /// Atomic flushes are what makes the applied index on disk exact: it stands in STATE, what was
 /// applied in the other families, and after a crash all of them are of one moment.
@@ -61,6 +60,9 @@ public final class RocksEngine implements StorageEngine {
     /// RocksDB estimates by blocks; smaller ranges are counted.
     private static final long COUNTED_BYTES_MAX = 256 << 10;
 
+    /// Room for the files that RocksDB rewrites when it creates a column family.
+    private static final long NEW_FAMILY_BYTES = 256 << 10;
+
     /// As many readers as there may be at one time, or some more.
     private static final int IDLE_MAX = 8;
 
@@ -74,10 +76,7 @@ public final class RocksEngine implements StorageEngine {
     private final AtomicLong ingestions = new AtomicLong();
     private final DiskFullWait diskFull = new DiskFullWait();
     private final SpaceReclaimer reclaimer;
-    private final List<SmallFileMerger> mergers;
-    private final ColumnFamilyHandle[] families;
-    private final int[] familyIds;
-    private final List<RangeSizes> sizes;
+    private final ColumnFamilies families;
     private final List<AutoCloseable> owned;
     private final WriteOptions unlogged;
     private final ReadOptions newest;
@@ -102,6 +101,7 @@ public final class RocksEngine implements StorageEngine {
     private RocksEngine(
             RocksDB db,
             List<ColumnFamilyHandle> handles,
+            ColumnFamilyDescriptor history,
             List<AutoCloseable> owned,
             EngineErrors errors,
             WriteBacklog backlog,
@@ -121,19 +121,24 @@ public final class RocksEngine implements StorageEngine {
                                                 .setBlockSize(RocksTuning.BLOCK_BYTES)));
         this.db = db;
         this.owned = owned;
-        families = new ColumnFamilyHandle[Family.values().length];
-        familyIds = new int[families.length];
-        for (Family family : Family.values()) {
-            ColumnFamilyHandle handle = handles.get(family.ordinal());
-            families[family.ordinal()] = handle;
-            familyIds[family.ordinal()] = handle.getID();
-            owned.add(handle);
-        }
-        sizes =
-                handles.stream()
-                        .map(handle -> new RangeSizes(db, handle, forUnfilteredFiles))
-                        .toList();
-        unlogged = own(owned, new WriteOptions().setDisableWAL(true));
+        Function<ColumnFamilyHandle, ColumnFamilies.Open> opener =
+                handle ->
+                        new ColumnFamilies.Open(
+                                handle,
+                                handle.getID(),
+                                new RangeSizes(db, handle, forUnfilteredFiles),
+                                new SmallFileMerger(
+                                        db,
+                                        handle,
+                                        backlog.fileBytes(),
+                                        tuning,
+                                        errors.home()::freeBytes,
+                                        () -> isStopping));
+        families = own(owned, new ColumnFamilies(db, errors.home(), handles, history, opener));
+        unlogged =
+                own(
+                        owned,
+                        new WriteOptions().setDisableWAL(true).setMemtableInsertHintPerBatch(true));
         newest = own(owned, new ReadOptions());
         persistedOnly = own(owned, new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER));
         reclaimer =
@@ -141,17 +146,6 @@ public final class RocksEngine implements StorageEngine {
                         owned,
                         new SpaceReclaimer(
                                 this, db, backlog.fileBytes(), errors.home()::freeBytes));
-        mergers =
-                handles.stream()
-                        .map(handle ->
-                                new SmallFileMerger(
-                                        db,
-                                        handle,
-                                        backlog.fileBytes(),
-                                        tuning,
-                                        errors.home()::freeBytes,
-                                        () -> isStopping))
-                        .toList();
     }
 
     /// Opens the engine in a directory, making it if need be. Throws [QuorateException] if the data
@@ -198,10 +192,14 @@ public final class RocksEngine implements StorageEngine {
                     new WriteBacklog(memoryBytes, directory.toFile().getTotalSpace());
             BloomFilter bloom = own(owned, new BloomFilter(BLOOM_BITS, false));
             List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-            for (Family family : Family.values()) {
+            for (ColumnFamily family : ColumnFamily.values()) {
                 ColumnFamilyOptions familyOptions =
                         own(owned, backlog.limit(tuning.newFamilyOptions(family, cache, bloom)));
-                descriptors.add(new ColumnFamilyDescriptor(rocksName(family), familyOptions));
+                descriptors.add(new ColumnFamilyDescriptor(family.rocksName(), familyOptions));
+            }
+            ColumnFamilyDescriptor history = descriptors.getLast();
+            if (!home.hasHistoryFormat()) {
+                descriptors.removeLast();
             }
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             RocksDB db = RocksDB.open(options, directory.toString(), descriptors, handles);
@@ -213,7 +211,7 @@ public final class RocksEngine implements StorageEngine {
                             owned,
                             RocksTuning.newFileOptions(
                                     options, descriptors.getFirst().getOptions()));
-            return new RocksEngine(db, handles, owned, errors, backlog, tuning, forFiles);
+            return new RocksEngine(db, handles, history, owned, errors, backlog, tuning, forFiles);
         } catch (RocksDBException e) {
             closeAll(owned);
             throw errors.of("open", e);
@@ -226,13 +224,34 @@ public final class RocksEngine implements StorageEngine {
             return;
         }
         enter();
-        try (WriteBatch bytes = new WriteBatch(BatchBytes.of(batch, familyIds))) {
+        try (WriteBatch bytes = new WriteBatch(bytesOf(batch))) {
+            // RocksDB keeps unused counters for each thread, which cost a sixth of an insertion.
+            db.setPerfLevel(PerfLevel.DISABLE);
             add(() -> db.write(unlogged, bytes));
             freeIdle();
         } catch (RocksDBException e) {
             throw failed("write", e);
         } finally {
             leave();
+        }
+    }
+
+    private byte[] bytesOf(EngineBatch batch) throws RocksDBException {
+        if (!families.has(ColumnFamily.HISTORY)) {
+            for (EngineBatch.Write write : batch.writes()) {
+                create(ColumnFamily.of(write.family(), write.key()));
+            }
+        }
+        return BatchBytes.of(
+                batch, write -> families.get(ColumnFamily.of(write.family(), write.key())).id());
+    }
+
+    private void create(ColumnFamily family) throws RocksDBException {
+        if (!families.has(family)) {
+            diskFull.retry(() -> {
+                requireRoom(NEW_FAMILY_BYTES);
+                families.create(family);
+            });
         }
     }
 
@@ -256,11 +275,11 @@ public final class RocksEngine implements StorageEngine {
         try {
             diskFull.retry(() ->
                     db.deleteRange(
-                            handle(family),
+                            handle(family, lower),
                             unlogged,
                             lower.asReadOnlyArray(),
                             end.asReadOnlyArray()));
-            reclaimer.addRange(family, lower, end, isDiscarded);
+            reclaimer.addRange(ColumnFamily.of(family, lower), lower, end, isDiscarded);
             freeIdle();
         } catch (RocksDBException e) {
             throw failed("delete from", e);
@@ -271,11 +290,11 @@ public final class RocksEngine implements StorageEngine {
 
     /// Deletes the files that lie wholly in a deleted range, unless something was written there since. No snapshot may be
     /// older than the deletion.
-    void deleteFilesIfEmpty(Family family, ByteSlice lower, ByteSlice upper)
+    void deleteFilesIfEmpty(ColumnFamily family, ByteSlice lower, ByteSlice upper)
             throws RocksDBException {
         deletingFiles.exclusive().lock();
         try (EngineSnapshot now = snapshot()) {
-            if (now.countBytes(family, lower, upper, 1) == 0) {
+            if (now.countBytes(family.family(), lower, upper, 1) == 0) {
                 byte[] from = lower.asReadOnlyArray();
                 byte[] to = upper.asReadOnlyArray();
                 // Part of the first tombstone may be in one of those files.
@@ -309,7 +328,7 @@ public final class RocksEngine implements StorageEngine {
     public void markGarbage(Family family, ByteSlice lower, ByteSlice upper, long bytes) {
         enter();
         try {
-            reclaimer.addKeys(family, lower, upper, bytes);
+            reclaimer.addKeys(ColumnFamily.of(family, lower), lower, upper, bytes);
         } finally {
             leave();
         }
@@ -328,8 +347,8 @@ public final class RocksEngine implements StorageEngine {
             reclaimer.run();
             long ingested = ingestFiles.get();
             boolean isLoading = ingestFilesAtLastMerge.getAndSet(ingested) != ingested;
-            for (SmallFileMerger merger : mergers) {
-                merger.merge(isLoading);
+            for (ColumnFamilies.Open family : families.all()) {
+                family.merger().merge(isLoading);
             }
             // Idle iterators keep the replaced files.
             freeIdle();
@@ -351,7 +370,7 @@ public final class RocksEngine implements StorageEngine {
         try (ManualCompaction compaction = new ManualCompaction()) {
             cancelled.whenDone(_ -> compaction.cancel());
             freeIdle();
-            compaction.run(db, handle(family), lower, upper);
+            compaction.run(db, handle(family, lower), lower, upper);
             freeIdle();
         } catch (RocksDBException e) {
             if (!cancelled.isDone()) {
@@ -439,7 +458,7 @@ public final class RocksEngine implements StorageEngine {
         }
         enter();
         try {
-            return Math.max(counted, storedBytes(family, lower, end));
+            return Math.max(counted, storedBytes(ColumnFamily.of(family, lower), lower, end));
         } catch (RocksDBException e) {
             throw failed("measure", e);
         } finally {
@@ -448,13 +467,15 @@ public final class RocksEngine implements StorageEngine {
     }
 
     /// About how many bytes a range has before compression, deleted keys included.
-    long storedBytes(Family family, ByteSlice lower, ByteSlice upper) throws RocksDBException {
-        return sizes.get(family.ordinal()).estimate(lower, upper);
+    long storedBytes(ColumnFamily family, ByteSlice lower, ByteSlice upper)
+            throws RocksDBException {
+        return families.get(family).sizes().estimate(lower, upper);
     }
 
     /// See [RangeSizes#compactionBytes].
-    long compactionBytes(Family family, ByteSlice lower, ByteSlice upper) throws RocksDBException {
-        return sizes.get(family.ordinal()).compactionBytes(lower, upper);
+    long compactionBytes(ColumnFamily family, ByteSlice lower, ByteSlice upper)
+            throws RocksDBException {
+        return families.get(family).sizes().compactionBytes(lower, upper);
     }
 
     @Override
@@ -473,10 +494,11 @@ public final class RocksEngine implements StorageEngine {
     public void flush() {
         enter();
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
-            removedLocks.addAndGet(db.getLongProperty(handle(Family.LOCK), DELETES_IN_MEMORY));
+            removedLocks.addAndGet(
+                    db.getLongProperty(handle(ColumnFamily.LOCK), DELETES_IN_MEMORY));
             diskFull.retry(() -> {
                 requireRoomToFlush();
-                db.flush(options, List.of(families));
+                db.flush(options, families.handles());
             });
         } catch (RocksDBException e) {
             throw failed("flush", e);
@@ -531,7 +553,7 @@ public final class RocksEngine implements StorageEngine {
                 new CompactRangeOptions()
                         .setExclusiveManualCompaction(false)
                         .setBottommostLevelCompaction(BottommostLevelCompaction.kForce)) {
-            db.compactRange(handle(Family.LOCK), null, null, options);
+            db.compactRange(handle(ColumnFamily.LOCK), null, null, options);
         } catch (RocksDBException e) {
             throw failed("compact", e);
         } finally {
@@ -570,7 +592,7 @@ public final class RocksEngine implements StorageEngine {
     public double backlog() {
         enter();
         try {
-            return backlog.of(db, families);
+            return backlog.of(db, families.handles());
         } catch (RocksDBException e) {
             throw failed("measure", e);
         } finally {
@@ -593,13 +615,14 @@ public final class RocksEngine implements StorageEngine {
     }
 
     /// Moves sorted files that do not overlap into a family, durably.
-    void ingest(Family family, List<String> files) throws RocksDBException {
+    void ingest(ColumnFamily family, List<String> files) throws RocksDBException {
+        create(family);
         try (IngestExternalFileOptions options =
                 new IngestExternalFileOptions().setMoveFiles(true)) {
             add(() -> db.ingestExternalFile(handle(family), files, options));
         }
         ingestions.incrementAndGet();
-        if (family == Family.LOCK) {
+        if (family == ColumnFamily.LOCK) {
             removedLocks.addAndGet(REMOVED_LOCKS_MAX);
         }
         freeIdle();
@@ -627,14 +650,22 @@ public final class RocksEngine implements StorageEngine {
         return db;
     }
 
-    ColumnFamilyHandle handle(Family family) {
-        return families[family.ordinal()];
+    ColumnFamilyHandle handle(ColumnFamily family) {
+        return families.get(family).handle();
+    }
+
+    ColumnFamilyHandle handle(Family family, ByteSlice key) {
+        return handle(ColumnFamily.of(family, key));
+    }
+
+    boolean has(ColumnFamily family) {
+        return families.has(family);
     }
 
     @Nullable ByteSlice get(ReadOptions options, Family family, ByteSlice key) {
         enter();
         try {
-            byte[] value = db.get(handle(family), options, key.asReadOnlyArray());
+            byte[] value = db.get(handle(family, key), options, key.asReadOnlyArray());
             return value == null ? null : ByteSlice.wrap(value);
         } catch (RocksDBException e) {
             throw failed("read", e);
@@ -646,14 +677,14 @@ public final class RocksEngine implements StorageEngine {
     /// Looks up keys in one call, which reads each file's filter and each block once.
     List<@Nullable ByteSlice> getAll(ReadOptions options, Family family, List<ByteSlice> keys) {
         List<byte[]> arrays = new ArrayList<>(keys.size());
+        List<ColumnFamilyHandle> handles = new ArrayList<>(keys.size());
         for (ByteSlice key : keys) {
+            handles.add(handle(family, key));
             arrays.add(key.asReadOnlyArray());
         }
         List<@Nullable ByteSlice> values = new ArrayList<>(keys.size());
         try {
-            for (byte[] value :
-                    db.multiGetAsList(
-                            options, Collections.nCopies(keys.size(), handle(family)), arrays)) {
+            for (byte[] value : db.multiGetAsList(options, handles, arrays)) {
                 // RocksJava returns null for an error too, such as a corrupt block. A single lookup
                 // throws it.
                 values.add(
@@ -684,14 +715,6 @@ public final class RocksEngine implements StorageEngine {
             corruption = error;
         }
         return error;
-    }
-
-    private static byte[] rocksName(Family family) {
-        return switch (family) {
-            case DEFAULT -> RocksDB.DEFAULT_COLUMN_FAMILY;
-            case LOCK, WRITE, STATE ->
-                    family.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.US_ASCII);
-        };
     }
 
     private static <T extends AutoCloseable> T own(List<AutoCloseable> owned, T object) {

@@ -65,7 +65,7 @@ final class RocksSnapshot implements EngineSnapshot {
         try (RocksCursor cursor =
                 new RocksCursor(
                         engine,
-                        engine.handle(family),
+                        engine.handle(family, first),
                         snapshot,
                         first,
                         behind,
@@ -99,13 +99,19 @@ final class RocksSnapshot implements EngineSnapshot {
             Family family, ByteSlice lower, @Nullable ByteSlice upper, int tombstonesMax) {
         RocksCursor known = spare.getAndSet(null);
         if (known != null) {
-            if (known.isOver(engine.handle(family), lower, upper, tombstonesMax)) {
+            if (known.isOver(engine.handle(family, lower), lower, upper, tombstonesMax)) {
                 return known;
             }
             known.free();
         }
         return new RocksCursor(
-                engine, engine.handle(family), snapshot, lower, upper, tombstonesMax, this::keep);
+                engine,
+                engine.handle(family, lower),
+                snapshot,
+                lower,
+                upper,
+                tombstonesMax,
+                this::keep);
     }
 
     private void keep(RocksCursor cursor) {

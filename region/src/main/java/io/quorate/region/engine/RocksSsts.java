@@ -61,7 +61,7 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
         engine.enter();
         try {
             engine.diskFull().retry(() -> write(path, file));
-            engine.ingest(family, List.of(path.toString()));
+            engine.ingest(ColumnFamily.of(family, ByteSlice.EMPTY), List.of(path.toString()));
         } catch (RocksDBException e) {
             throw engine.failed("load", e);
         } finally {

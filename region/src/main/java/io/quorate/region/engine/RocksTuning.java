@@ -1,7 +1,7 @@
 package io.quorate.region.engine;
 
 import io.quorate.common.env.NodeId;
-import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.layout.Generation;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -45,6 +45,10 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
     /// history. Files that span that gap would force its ingested files into level 0, and the load would wait for compactions.
     private static final String FIRST_BYTE_PARTITIONER =
             "{id=SstPartitionerFixedPrefixFactory;length=1}";
+
+    /// Ends a compaction's output file with its generation, so that an expired one is whole files.
+    private static final String GENERATION_PARTITIONER =
+            "{id=SstPartitionerFixedPrefixFactory;length=" + Generation.PREFIX_BYTES + "}";
 
     /// A key of STATE begins with its kind and its region. The memtable remembers the last insertion for each such prefix, and the
     /// next applied index or list of changes lies beside it.
@@ -108,9 +112,11 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
 
     /// The indexes and filters of rows are partitioned, and only their top level is pinned. A cache miss then reads 4 KiB
     /// instead of the filter of a whole file.
-    ColumnFamilyOptions newFamilyOptions(Family family, Cache cache, BloomFilter bloom) {
-        boolean hasRows = family == Family.WRITE || family == Family.DEFAULT;
-        boolean hasMisses = family == Family.LOCK || family == Family.WRITE;
+    ColumnFamilyOptions newFamilyOptions(ColumnFamily family, Cache cache, BloomFilter bloom) {
+        boolean hasRows = family != ColumnFamily.LOCK && family != ColumnFamily.STATE;
+        // The history is read by cursors, which consult no filter.
+        boolean hasFilter = family != ColumnFamily.HISTORY;
+        boolean hasMisses = family == ColumnFamily.LOCK || family == ColumnFamily.WRITE;
         BlockBasedTableConfig table =
                 new BlockBasedTableConfig()
                         .setBlockCache(cache)
@@ -119,25 +125,29 @@ record RocksTuning(int processors, int openFilesMax, int level0Files) {
                         .setPinTopLevelIndexAndFilter(true)
                         .setIndexType(
                                 hasRows ? IndexType.kTwoLevelIndexSearch : IndexType.kBinarySearch)
-                        .setPartitionFilters(hasRows)
-                        .setFilterPolicy(bloom)
                         .setBlockSize(BLOCK_BYTES);
+        if (hasFilter) {
+            table.setPartitionFilters(hasRows).setFilterPolicy(bloom);
+        }
         Properties withoutSetter = new Properties();
         int rewriteDelay =
                 switch (family) {
-                    case WRITE, DEFAULT -> REWRITE_DELAY_SECONDS;
+                    case WRITE, DEFAULT, HISTORY -> REWRITE_DELAY_SECONDS;
                     case LOCK -> LOCK_REWRITE_DELAY_SECONDS;
                     case STATE -> 0;
                 };
         withoutSetter.setProperty("bottommost_file_compaction_delay", String.valueOf(rewriteDelay));
-        if (family == Family.WRITE) {
+        if (family == ColumnFamily.WRITE) {
             withoutSetter.setProperty("sst_partitioner_factory", FIRST_BYTE_PARTITIONER);
         }
-        if (family == Family.STATE) {
+        if (family == ColumnFamily.HISTORY) {
+            withoutSetter.setProperty("sst_partitioner_factory", GENERATION_PARTITIONER);
+        }
+        if (family == ColumnFamily.STATE) {
             withoutSetter.setProperty(
                     "memtable_insert_with_hint_prefix_extractor", STATE_INSERT_HINTS);
         }
-        if (hasRows && processors >= ZSTD_PROCESSORS_MIN) {
+        if (hasRows && family != ColumnFamily.HISTORY && processors >= ZSTD_PROCESSORS_MIN) {
             withoutSetter.setProperty("bottommost_compression", "kZSTD");
             withoutSetter.setProperty("bottommost_compression_opts", "{level=1;enabled=true}");
         }

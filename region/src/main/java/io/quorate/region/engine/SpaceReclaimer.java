@@ -3,7 +3,6 @@ package io.quorate.region.engine;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
-import io.quorate.region.api.StorageEngine.Family;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,7 +65,7 @@ final class SpaceReclaimer implements AutoCloseable {
     private record Deletion(Garbage garbage, long sequence, boolean isDiscarded) {}
 
     /// @param bytes how much of the range is deleted, before compression
-    private record Garbage(Family family, ByteSlice lower, ByteSlice upper, long bytes) {
+    private record Garbage(ColumnFamily family, ByteSlice lower, ByteSlice upper, long bytes) {
         /// @param next does not begin before this one
         Garbage joinedWith(Garbage next) {
             ByteSlice end = next.upper.compareTo(upper) > 0 ? next.upper : upper;
@@ -96,12 +95,12 @@ final class SpaceReclaimer implements AutoCloseable {
     }
 
     /// Reports that about all keys of a range were just deleted.
-    void addRange(Family family, ByteSlice lower, ByteSlice upper, boolean isDiscarded) {
+    void addRange(ColumnFamily family, ByteSlice lower, ByteSlice upper, boolean isDiscarded) {
         add(new Garbage(family, lower, upper, Long.MAX_VALUE), isDiscarded);
     }
 
     /// Reports that keys and values of so many bytes were just deleted in a range.
-    void addKeys(Family family, ByteSlice lower, ByteSlice upper, long bytes) {
+    void addKeys(ColumnFamily family, ByteSlice lower, ByteSlice upper, long bytes) {
         add(new Garbage(family, lower, upper, bytes), false);
     }
 
@@ -121,8 +120,10 @@ final class SpaceReclaimer implements AutoCloseable {
     /// Reclaims what no open snapshot sees. After a failure the next call tries again.
     void run() throws RocksDBException {
         if (!hasRecovered) {
-            for (Family family : Family.values()) {
-                findTombstones(family);
+            for (ColumnFamily family : ColumnFamily.values()) {
+                if (engine.has(family)) {
+                    findTombstones(family);
+                }
             }
             hasRecovered = true;
         }
@@ -257,7 +258,7 @@ final class SpaceReclaimer implements AutoCloseable {
 
     /// What an earlier process did not get to shows as files with range tombstones, or with mostly deletions. A flushed
     /// file may span all keys, so its range alone does not say what is worth rewriting.
-    private void findTombstones(Family family) throws RocksDBException {
+    private void findTombstones(ColumnFamily family) throws RocksDBException {
         ColumnFamilyHandle handle = engine.handle(family);
         Map<String, TableProperties> properties = db.getPropertiesOfAllTables(handle);
         List<LevelMetaData> levels =
@@ -290,12 +291,15 @@ final class SpaceReclaimer implements AutoCloseable {
 
     /// @param neighbours so many files on either side are taken along: a deleted range ends in them
     private void findDeletedFiles(
-            Family family, List<SstFileMetaData> level, List<KeyRange> suspected, int neighbours) {
+            ColumnFamily family,
+            List<SstFileMetaData> level,
+            List<KeyRange> suspected,
+            int neighbours) {
         try (EngineSnapshot now = engine.snapshot()) {
             for (int i = 0; i < level.size(); i++) {
                 KeyRange range = rangeOf(level.get(i));
                 if (suspected.stream().anyMatch(each -> !each.intersect(range).isEmpty())
-                        && now.countBytes(family, range.start(), range.end(), 1) == 0) {
+                        && now.countBytes(family.family(), range.start(), range.end(), 1) == 0) {
                     SstFileMetaData first = level.get(Math.max(0, i - neighbours));
                     SstFileMetaData last = level.get(Math.min(level.size() - 1, i + neighbours));
                     addRange(family, ByteSlice.wrap(first.smallestKey()), endOf(last), false);

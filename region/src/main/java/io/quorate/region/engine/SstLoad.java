@@ -27,13 +27,13 @@ final class SstLoad implements BulkLoad {
     private final Options options;
     private final Supplier<Path> newFile;
     private final EnvOptions envOptions;
-    private final Map<Family, List<String>> files = new EnumMap<>(Family.class);
+    private final Map<ColumnFamily, List<String>> files = new EnumMap<>(ColumnFamily.class);
 
     /// Null once the load is large.
     private @Nullable EngineBatch small = new EngineBatch();
 
     private @Nullable SstFileWriter writer;
-    private Family writerFamily = Family.DEFAULT;
+    private ColumnFamily writerFamily = ColumnFamily.DEFAULT;
 
     /// In `small`, or else in the current file.
     private long bytes;
@@ -70,7 +70,8 @@ final class SstLoad implements BulkLoad {
         }
     }
 
-    private void append(Family family, ByteSlice key, ByteSlice value) {
+    private void append(Family logical, ByteSlice key, ByteSlice value) {
+        ColumnFamily family = ColumnFamily.of(logical, key);
         try {
             long size = (long) key.length() + value.length();
             if (size > roomBytes) {
@@ -107,7 +108,7 @@ final class SstLoad implements BulkLoad {
             endFile();
             // RocksDB would flush overlapping deletions itself, and block all writes meanwhile.
             engine.flush();
-            for (Map.Entry<Family, List<String>> family : files.entrySet()) {
+            for (Map.Entry<ColumnFamily, List<String>> family : files.entrySet()) {
                 engine.ingest(family.getKey(), family.getValue());
             }
         } catch (RocksDBException e) {

@@ -1,5 +1,6 @@
 package io.quorate.region.engine;
 
+import java.util.List;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.RocksDB;
@@ -45,7 +46,7 @@ record WriteBacklog(long memoryBytes, long diskBytes) {
     }
 
     /// From 0 to 1, for the family that is furthest behind.
-    double of(RocksDB db, ColumnFamilyHandle[] families) throws RocksDBException {
+    double of(RocksDB db, List<ColumnFamilyHandle> families) throws RocksDBException {
         double worst = 0;
         for (ColumnFamilyHandle family : families) {
             // One memtable being flushed while the next one fills is normal.

@@ -14,6 +14,10 @@ public final class ShortValue {
     /// write them to DEFAULT, read them back and delete them.
     public static final int BULK_BYTES_MAX = 1 << 10;
 
+    /// The limit in a replaced version that a log entry carries, from cluster version 6. Each replica
+    /// reads a longer one itself, which costs less than sending it.
+    public static final int REPLACED_BYTES_MAX = 1 << 10;
+
     /// The limit in stored write records: 8 KiB of columns, and room for the row's header.
     public static final int STORED_BYTES_MAX = 9 << 10;
 

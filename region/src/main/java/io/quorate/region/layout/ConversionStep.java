@@ -6,7 +6,6 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
-import io.quorate.tso.api.Timestamp;
 import java.util.Collection;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +49,7 @@ final class ConversionStep {
         long bytes = 0;
         try (KeyRecords records = new KeyRecords(now, range)) {
             for (ByteSlice key : keys) {
-                ByteSlice entry = records.changeInHistory(key, Timestamp.MAX);
+                ByteSlice entry = records.newestInHistory(key);
                 if (entry != null) {
                     writer.promote(key, entry);
                     bytes += (long) key.length() + entry.length();

@@ -6,7 +6,7 @@ import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.StorageEngine.Family;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the history of one key at a time. Beyond them it stands on another key, or nowhere.
+/// Reads the first generation, one key at a time. Beyond them it stands on another key, or nowhere.
 ///
 /// One cursor of the engine serves all keys. Collected history leaves long runs of tombstones, and a seek for a key
 /// without history would step over them: so that cursor gives up after a few, and one bounded to the key takes over.

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyRecords implements AutoCloseable {
     private final VersionSnapshot snapshot;
     private final KeyRange range;
-    private @Nullable KeyCursor history;
+    private @Nullable KeyHistory history;
     private @Nullable SectionLookup lookup;
 
     /// The last key that was looked up in the newest section, and its entry.
@@ -45,12 +45,7 @@ public final class KeyRecords implements AutoCloseable {
         List<@Nullable ByteSlice> entries = new ArrayList<>(snapshot.sectionEntries(keys));
         for (int i = 0; i < keys.size(); i++) {
             if (!snapshot.isConverted(keys.get(i))) {
-                entries.set(
-                        i,
-                        newer(
-                                keys.get(i),
-                                changeInHistory(keys.get(i), Timestamp.MAX),
-                                entries.get(i)));
+                entries.set(i, newer(keys.get(i), newestInHistory(keys.get(i)), entries.get(i)));
             }
         }
         return entries;
@@ -62,12 +57,28 @@ public final class KeyRecords implements AutoCloseable {
         if (snapshot.isConverted(key) && (entry != null || lastEntry == null)) {
             return entry;
         }
-        return newer(key, changeInHistory(key, at), entry);
+        Timestamp newestCommit = lastEntry == null ? at : NewestSection.commit(lastEntry);
+        return newer(
+                key,
+                history().changeAt(VersionKey.prefix(key), Timestamp.ZERO, at, newestCommit),
+                entry);
     }
 
     /// As [#changeAt], for a key whose newest change in the snapshot is after the timestamp.
-    public @Nullable ByteSlice olderChangeAt(ByteSlice key, Timestamp at) {
-        return snapshot.isConverted(key) ? changeInHistory(key, at) : changeAt(key, at);
+    ///
+    /// @param since at most `at`. A deletion before it may be reported as no change, which spares
+    ///     the search in older generations
+    /// @param newestChange the entry of that change
+    public @Nullable ByteSlice olderChangeAt(
+            ByteSlice key, Timestamp since, Timestamp at, ByteSlice newestChange) {
+        return snapshot.isConverted(key)
+                ? history()
+                        .changeAt(
+                                VersionKey.prefix(key),
+                                since,
+                                at,
+                                NewestSection.commit(newestChange))
+                : changeAt(key, at);
     }
 
     /// The records of all kinds from the newest down to `oldest`, until one matches. Returns that one.
@@ -81,7 +92,7 @@ public final class KeyRecords implements AutoCloseable {
         ByteSlice entry = snapshot.isConverted(key) ? newestChange : inSection(key, Timestamp.MAX);
         Version apart = entry == null ? null : NewestSection.version(entry);
         ByteSlice prefix = VersionKey.prefix(key);
-        Cursor cursor = history(prefix);
+        Cursor cursor = history().recordsSince(prefix, oldest);
         for (cursor.seek(prefix); isOn(cursor, prefix); cursor.next()) {
             Timestamp at = VersionKey.timestamp(cursor.key());
             if (at.isBefore(oldest)) {
@@ -136,11 +147,9 @@ public final class KeyRecords implements AutoCloseable {
         return cursor.valid() && VersionKey.isOf(cursor.key(), prefix);
     }
 
-    @Nullable ByteSlice changeInHistory(ByteSlice key, Timestamp at) {
-        ByteSlice prefix = VersionKey.prefix(key);
-        Cursor cursor = history(prefix);
-        cursor.seek(VersionKey.withTimestamp(prefix, at));
-        return firstChange(cursor, prefix);
+    @Nullable ByteSlice newestInHistory(ByteSlice key) {
+        return history()
+                .changeAt(VersionKey.prefix(key), Timestamp.ZERO, Timestamp.MAX, Timestamp.MAX);
     }
 
     private @Nullable ByteSlice inSection(ByteSlice key, Timestamp atMost) {
@@ -175,11 +184,10 @@ public final class KeyRecords implements AutoCloseable {
                         snapshot::get));
     }
 
-    private Cursor history(ByteSlice prefix) {
+    private KeyHistory history() {
         if (history == null) {
-            KeyRange bounds = FamilyRanges.of(Family.WRITE, range);
-            history = new KeyCursor(snapshot.stored(), bounds.start(), bounds.end());
+            history = new KeyHistory(snapshot, FamilyRanges.of(Family.WRITE, range));
         }
-        return history.of(prefix);
+        return history;
     }
 }

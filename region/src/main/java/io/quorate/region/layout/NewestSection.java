@@ -14,19 +14,15 @@ import org.jspecify.annotations.Nullable;
 /// The keys and values of the newest section. A key is nine zero bytes and the user key, which sorts before every version
 /// key. A value, called an *entry*, is a commit timestamp and a write record.
 public final class NewestSection {
-    private static final ByteSlice START = ByteSlice.of(0, 0, 0, 0, 0, 0, 0, 0, 0);
+    static final ByteSlice START = ByteSlice.of(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /// The end of this section, and the start of the history.
-    static final ByteSlice END = VersionKey.prefix(ByteSlice.EMPTY);
+    static final ByteSlice END = Generation.KEY_SPACE;
 
     private NewestSection() {}
 
     public static ByteSlice key(ByteSlice userKey) {
         return START.concat(userKey);
-    }
-
-    static ByteSlice userKey(ByteSlice key) {
-        return key.slice(START.length());
     }
 
     static ByteSlice lower(KeyRange userKeys) {
@@ -55,6 +51,11 @@ public final class NewestSection {
 
     public static Timestamp commit(ByteSlice entry) {
         return new Timestamp(entry.getLong(0));
+    }
+
+    /// Returns whether there is an entry, and it has the timestamp of a version key.
+    static boolean isAt(@Nullable ByteSlice entry, ByteSlice versionKey) {
+        return entry != null && commit(entry).equals(VersionKey.timestamp(versionKey));
     }
 
     public static ByteSlice record(ByteSlice entry) {
@@ -97,10 +98,5 @@ public final class NewestSection {
         ByteSlice last = VersionKey.userKeyOfBound(upper);
         return new KeyRange(
                 first, upper.compareTo(VersionKey.prefix(last)) <= 0 ? last : last.successor());
-    }
-
-    /// A lower bound of version keys that excludes this section.
-    static ByteSlice excludedFrom(ByteSlice lower) {
-        return lower.isEmpty() ? END : lower;
     }
 }

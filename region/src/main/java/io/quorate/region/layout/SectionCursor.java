@@ -3,11 +3,13 @@ package io.quorate.region.layout;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 
-/// A cursor over the newest section, by user keys.
-final class SectionCursor implements Cursor {
+/// A cursor over the newest section or a generation, which hides the prefix of the stored keys.
+sealed class SectionCursor implements Cursor permits GenerationCursor {
     private final Cursor stored;
+    private final ByteSlice prefix;
 
-    SectionCursor(Cursor stored) {
+    SectionCursor(Cursor stored, ByteSlice prefix) {
+        this.prefix = prefix;
         this.stored = stored;
     }
 
@@ -23,12 +25,12 @@ final class SectionCursor implements Cursor {
 
     @Override
     public void seek(ByteSlice key) {
-        stored.seek(NewestSection.key(key));
+        stored.seek(prefix.concat(key));
     }
 
     @Override
     public void seekForPrevious(ByteSlice key) {
-        stored.seekForPrevious(NewestSection.key(key));
+        stored.seekForPrevious(prefix.concat(key));
     }
 
     @Override
@@ -53,7 +55,7 @@ final class SectionCursor implements Cursor {
 
     @Override
     public ByteSlice key() {
-        return NewestSection.userKey(stored.key());
+        return stored.key().slice(prefix.length());
     }
 
     @Override

@@ -6,19 +6,26 @@ import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.tso.api.Timestamp;
 
 /// A bulk load that sorts the records of WRITE into the two sections, each with files of its own.
 final class SectionLoad implements BulkLoad {
     private final BulkLoad newest;
     private final BulkLoad others;
     private final boolean separates;
+    private final Generation generation;
     private final Runnable onClose;
 
     /// The version prefix of the last key that went to the newest section.
     private ByteSlice prefix = ByteSlice.EMPTY;
 
+    /// The timestamp of that key's last change so far, which has replaced the next one.
+    private Timestamp lastChange = Timestamp.ZERO;
+
     /// @param separates false to load everything into the history, as earlier releases read it
-    SectionLoad(StorageEngine stored, boolean separates, Runnable onClose) {
+    /// @param generation takes the history, and stays open until the load is closed
+    SectionLoad(StorageEngine stored, boolean separates, Generation generation, Runnable onClose) {
+        this.generation = generation;
         this.separates = separates;
         this.onClose = onClose;
         newest = stored.bulkLoad();
@@ -32,20 +39,28 @@ final class SectionLoad implements BulkLoad {
 
     @Override
     public void put(Family family, ByteSlice key, ByteSlice value) {
-        boolean isNewest =
-                separates
-                        && family == Family.WRITE
-                        && WriteRecord.isChange(value)
-                        && !VersionKey.isOf(key, prefix);
+        if (family != Family.WRITE) {
+            others.put(family, key, value);
+            return;
+        }
+        boolean isChange = WriteRecord.isChange(value);
+        boolean isNewest = separates && isChange && !VersionKey.isOf(key, prefix);
         if (isNewest) {
             prefix = VersionKey.prefixOf(key);
+            lastChange = Timestamp.ZERO;
             newest.put(
                     family,
                     NewestSection.key(VersionKey.userKeyOf(prefix)),
                     NewestSection.entry(VersionKey.timestamp(key), value));
         }
         if (!isNewest || WriteRecord.isDeletion(value)) {
-            others.put(family, key, value);
+            others.put(
+                    family,
+                    generation.storedKey(key),
+                    generation.storedValue(value, isChange ? lastChange : Timestamp.ZERO));
+        }
+        if (isChange) {
+            lastChange = VersionKey.timestamp(key);
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.region.layout;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.EngineBatch.Write;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
@@ -11,13 +12,12 @@ import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Translates one batch of writes by version keys into writes to the two sections. A new change moves the one before it to
-/// the history, and takes its value out of DEFAULT. Nobody else may write these keys meanwhile.
+/// Translates one batch of writes by version keys into writes to the sections, a user key at a time.
+/// A new change moves the one before it to the history, and takes its value out of DEFAULT. Nobody
+/// else may write these keys meanwhile, and each is added once.
 final class SectionWriter {
     /// Replaced versions are written ahead of the batch in pieces of this size. A record in both sections shows once.
     private static final int COPIED_BYTES_MAX = 4 << 20;
@@ -27,15 +27,13 @@ final class SectionWriter {
 
     private final StorageEngine stored;
     private final Frontier frontier;
-    private final Map<ByteSlice, ByteSlice> replaced;
-    private final List<EngineBatch.Write> writes = new ArrayList<>();
-    private final EngineBatch batch = new EngineBatch();
+    private final Generations generations;
 
-    /// The writes to the newest section so far, by its keys; null for a deletion.
-    private final Map<ByteSlice, @Nullable ByteSlice> entries;
-
-    /// The same for DEFAULT.
-    private final Map<ByteSlice, @Nullable ByteSlice> values = new LinkedHashMap<>();
+    // The translated writes. In this order they are sorted, as the engine wants them.
+    private final List<Write> values = new ArrayList<>();
+    private final List<Write> locks = new ArrayList<>();
+    private final List<Write> entries = new ArrayList<>();
+    private final List<Write> history = new ArrayList<>();
 
     /// Set while a large batch is translated.
     private @Nullable SectionLookup lookup;
@@ -45,68 +43,49 @@ final class SectionWriter {
     private long copiedBytes;
     private long fetchedBytes;
 
-    /// @param replaced see [VersionEngine#write(EngineBatch, Map)]
-    SectionWriter(StorageEngine stored, Frontier frontier, Map<ByteSlice, ByteSlice> replaced) {
-        this.replaced = replaced;
+    // Of the key that is being translated.
+    private ByteSlice key = ByteSlice.EMPTY;
+    private int firstValue;
+    private int firstInHistory;
+    private boolean isEntryWritten;
+    private @Nullable ByteSlice writtenEntry;
+
+    SectionWriter(StorageEngine stored, Frontier frontier, Generations generations) {
         this.stored = stored;
         this.frontier = frontier;
-        entries = LinkedHashMap.newLinkedHashMap(replaced.size());
+        this.generations = generations;
     }
 
-    /// Takes effect in [#finish], after all promotions.
-    void add(EngineBatch.Write write) {
-        writes.add(write);
-    }
-
-    private void translateAll() {
-        if (writes.size() < replaced.size() + SectionLookup.KEYS_MIN
-                || writes.stream().filter(write -> write.family() == Family.WRITE).count()
-                        < replaced.size() + SectionLookup.KEYS_MIN) {
-            writes.forEach(this::translate);
+    void addAll(KeyedWrites writes) {
+        if (writes.lookups() < SectionLookup.KEYS_MIN) {
+            writes.keys().forEach(this::translate);
             return;
         }
         try (EngineSnapshot before = stored.snapshot();
                 SectionLookup sorted = new SectionLookup(before)) {
             lookup = sorted;
-            writes.forEach(this::translate);
+            writes.keys().forEach(this::translate);
         } finally {
             lookup = null;
         }
     }
 
-    private void translate(EngineBatch.Write write) {
-        ByteSlice value = write.value();
-        if (write.family() == Family.DEFAULT) {
-            values.put(write.key(), value);
-        } else if (write.family() != Family.WRITE) {
-            batch.add(write);
-        } else if (value == null) {
-            delete(write.key());
-        } else if (WriteRecord.isChange(value)) {
-            putChange(write.key(), value);
-        } else {
-            batch.add(write);
-        }
-    }
-
-    /// Moves the newest change in a key's history to the newest section, unless that has a later one.
-    void promote(ByteSlice key, ByteSlice entry) {
+    /// Moves a key's newest change from the first generation to the newest section, unless that has
+    /// a later one.
+    void promote(ByteSlice userKey, ByteSlice entry) {
+        beginKey(userKey);
         ByteSlice versionKey = VersionKey.encode(key, NewestSection.commit(entry));
         ByteSlice record = NewestSection.record(entry);
-        ByteSlice twin =
-                WriteRecord.refersToValue(record)
-                        ? recordIn(entry(NewestSection.key(key)), versionKey)
-                        : null;
+        ByteSlice twin = WriteRecord.refersToValue(record) ? recordIn(entry(), versionKey) : null;
         if (twin != null) {
             record = NewestSection.prevailing(versionKey, record, twin, stored::get);
         }
-        batch.delete(Family.WRITE, versionKey);
+        history.add(new Write(Family.WRITE, Generation.FIRST.storedKey(versionKey), null));
         place(
-                key,
                 versionKey,
-                WriteRecord.refersToValue(record) && !hasOwnLock(key, record)
-                        ? inlined(key, record)
-                        : record);
+                WriteRecord.refersToValue(record) && !hasOwnLock(record) ? inlined(record) : record,
+                null);
+        endKey();
     }
 
     /// The bytes of the values that were moved out of DEFAULT.
@@ -114,75 +93,107 @@ final class SectionWriter {
         return fetchedBytes;
     }
 
-    void finish() {
-        translateAll();
-        copies.writes().addAll(batch.writes());
-        entries.forEach(
-                (key, entry) -> copies.add(new EngineBatch.Write(Family.WRITE, key, entry)));
-        values.forEach(
-                (key, value) -> copies.add(new EngineBatch.Write(Family.DEFAULT, key, value)));
+    /// Writes the batch, together with these writes to STATE.
+    void finish(List<Write> state) {
+        for (List<Write> part : List.of(values, locks, entries, history, state)) {
+            copies.writes().addAll(part);
+        }
         stored.write(copies);
     }
 
-    private void putChange(ByteSlice versionKey, ByteSlice written) {
-        ByteSlice key = VersionKey.userKey(versionKey);
+    private void translate(KeyedWrites.OfKey group) {
+        beginKey(group.key());
+        for (KeyedWrites.Write keyed : group.writes()) {
+            Write write = keyed.stored();
+            ByteSlice value = write.value();
+            if (write.family() == Family.DEFAULT) {
+                values.add(write);
+            } else if (write.family() == Family.LOCK) {
+                locks.add(write);
+            } else if (value == null) {
+                delete(write.key());
+            } else if (WriteRecord.isChange(value)) {
+                putChange(write.key(), value, keyed.replaced());
+            } else {
+                putInHistory(write.key(), value);
+            }
+        }
+        endKey();
+    }
+
+    private void beginKey(ByteSlice userKey) {
+        key = userKey;
+        firstValue = values.size();
+        firstInHistory = history.size();
+        isEntryWritten = false;
+    }
+
+    private void endKey() {
+        if (isEntryWritten) {
+            entries.add(new Write(Family.WRITE, NewestSection.key(key), writtenEntry));
+        }
+    }
+
+    private void putChange(ByteSlice versionKey, ByteSlice written, @Nullable ByteSlice replaced) {
         ByteSlice record =
-                WriteRecord.isShared(written) ? withLocalValue(key, versionKey, written) : written;
+                WriteRecord.isShared(written) ? withLocalValue(versionKey, written) : written;
         if (frontier.covers(key)) {
             place(
-                    key,
                     versionKey,
-                    WriteRecord.refersToValue(record) ? inlined(key, record) : record);
+                    WriteRecord.refersToValue(record) ? inlined(record) : record,
+                    replaced);
         } else {
             if (frontier.isStarted() && WriteRecord.isDeletion(record)) {
-                copyDeletedEntry(key, VersionKey.timestamp(versionKey));
+                copyDeletedEntry(VersionKey.timestamp(versionKey));
             }
-            batch.put(Family.WRITE, versionKey, record);
+            putInHistory(versionKey, record);
         }
     }
 
     /// Copies an unconverted key's entry to the history if its value is in DEFAULT. An ingested file may replace the entry of a
     /// deleted row, and garbage collection finds a value only through its record.
-    private void copyDeletedEntry(ByteSlice key, Timestamp deletion) {
-        ByteSlice entry = entry(NewestSection.key(key));
+    private void copyDeletedEntry(Timestamp deletion) {
+        ByteSlice entry = entry();
         if (entry != null
                 && NewestSection.commit(entry).isBefore(deletion)
                 && WriteRecord.refersToValue(NewestSection.record(entry))) {
-            moveToHistory(key, entry, false);
+            moveToHistory(entry, deletion, false);
         }
     }
 
-    private void place(ByteSlice key, ByteSlice versionKey, ByteSlice record) {
+    private void place(ByteSlice versionKey, ByteSlice record, @Nullable ByteSlice replaced) {
         Timestamp commit = VersionKey.timestamp(versionKey);
-        ByteSlice sectionKey = NewestSection.key(key);
-        boolean isOfBatch = entries.containsKey(sectionKey);
-        ByteSlice told = isOfBatch ? null : replaced.get(versionKey);
-        ByteSlice before = told == null ? entry(sectionKey) : told.isEmpty() ? null : told;
+        boolean isOfBatch = isEntryWritten;
+        ByteSlice before =
+                isOfBatch || replaced == null ? entry() : replaced.isEmpty() ? null : replaced;
         int order = before == null ? 1 : commit.compareTo(NewestSection.commit(before));
-        // After a crash, older entries are replayed below the files that were ingested.
-        if (order < 0 || WriteRecord.isDeletion(record)) {
-            batch.put(Family.WRITE, versionKey, record);
+        // An older change gains a sharer, or is replayed below a file that was ingested.
+        if (order < 0) {
+            history.add(holderOf(versionKey).put(versionKey, record, Timestamp.ZERO));
+        } else if (WriteRecord.isDeletion(record)) {
+            putInHistory(versionKey, record);
         } else if (order == 0 || WriteRecord.isShared(record)) {
             // The sharer's own record may be there.
-            batch.delete(Family.WRITE, versionKey);
+            deleteInHistory(versionKey);
         }
         if (order > 0 && before != null && WriteRecord.isPut(NewestSection.record(before))) {
-            moveToHistory(key, before, isOfBatch);
+            moveToHistory(before, commit, isOfBatch);
         }
         if (order >= 0) {
-            entries.put(sectionKey, NewestSection.entry(commit, record));
+            writeEntry(NewestSection.entry(commit, record));
         }
     }
 
-    private void moveToHistory(ByteSlice key, ByteSlice entry, boolean isOfBatch) {
+    private void moveToHistory(ByteSlice entry, Timestamp replacedAt, boolean isOfBatch) {
         ByteSlice versionKey = VersionKey.encode(key, NewestSection.commit(entry));
+        ByteSlice record = NewestSection.record(entry);
+        Write put = generations.open().put(versionKey, record, replacedAt);
         movedBytes += entry.length();
         // Right after the copy of a DELETE, the memtable inserts it without a search.
         if (isOfBatch || (movedBytes < COPIED_BYTES_MAX && frontier.covers(key))) {
-            batch.put(Family.WRITE, versionKey, NewestSection.record(entry));
-        } else if (frontier.covers(key)
-                || !prevailsInHistory(versionKey, NewestSection.record(entry))) {
-            copies.put(Family.WRITE, versionKey, NewestSection.record(entry));
+            history.add(put);
+        } else if (frontier.covers(key) || !prevailsInHistory(versionKey, record)) {
+            copies.add(put);
             copiedBytes += entry.length();
             if (copiedBytes >= COPIED_BYTES_MAX) {
                 stored.write(copies);
@@ -193,24 +204,49 @@ final class SectionWriter {
     }
 
     private boolean prevailsInHistory(ByteSlice versionKey, ByteSlice ofSection) {
-        ByteSlice twin = stored.get(Family.WRITE, versionKey);
+        ByteSlice twin = storedInHistory(versionKey);
         return twin != null
                 && NewestSection.prevailing(versionKey, twin, ofSection, stored::get).equals(twin);
     }
 
     private void delete(ByteSlice versionKey) {
-        batch.delete(Family.WRITE, versionKey);
-        ByteSlice sectionKey = NewestSection.key(VersionKey.userKey(versionKey));
-        if (recordIn(entry(sectionKey), versionKey) != null) {
-            entries.put(sectionKey, null);
+        deleteInHistory(versionKey);
+        if (recordIn(entry(), versionKey) != null) {
+            writeEntry(null);
+        }
+    }
+
+    private void putInHistory(ByteSlice versionKey, ByteSlice record) {
+        history.add(generations.open().put(versionKey, record, Timestamp.ZERO));
+    }
+
+    /// Returns the generation in which a record of the history is rewritten. In a later one than
+    /// before, it could outlive a deletion that hides it.
+    private Generation holderOf(ByteSlice versionKey) {
+        if (generations.isStarted() && pendingInHistory(versionKey) == null) {
+            for (Generation generation :
+                    generations.since(VersionKey.timestamp(versionKey)).reversed()) {
+                if (stored.get(Family.WRITE, generation.storedKey(versionKey)) != null) {
+                    return generation;
+                }
+            }
+        }
+        return generations.open();
+    }
+
+    private void deleteInHistory(ByteSlice versionKey) {
+        for (Generation generation : generations.since(VersionKey.timestamp(versionKey))) {
+            history.add(new Write(Family.WRITE, generation.storedKey(versionKey), null));
         }
     }
 
     /// A PUT with its value from DEFAULT inside, if that is small enough.
-    private ByteSlice inlined(ByteSlice key, ByteSlice bytes) {
+    private ByteSlice inlined(ByteSlice bytes) {
         WriteRecord record = WriteRecord.decode(bytes);
         ByteSlice valueKey = VersionKey.encode(key, record.start());
-        ByteSlice ofBatch = values.get(valueKey);
+        List<Write> ofKey = values.subList(firstValue, values.size());
+        Write pending = lastTo(valueKey, ofKey);
+        ByteSlice ofBatch = pending == null ? null : pending.value();
         ByteSlice value =
                 ofBatch != null || fetchedBytes >= FETCHED_BYTES_MAX
                         ? ofBatch
@@ -223,17 +259,17 @@ final class SectionWriter {
         }
         if (ofBatch == null) {
             fetchedBytes += value.length();
-            values.put(valueKey, null);
+            values.add(new Write(Family.DEFAULT, valueKey, null));
         } else {
-            values.remove(valueKey);
+            ofKey.removeIf(write -> write.key().equals(valueKey));
         }
         return record.withValue(value).encode();
     }
 
     /// A shared record replaces the one at its timestamp. The leader made it from its own copy, which may have the value inline
     /// where this store has it in DEFAULT, or the other way round.
-    private ByteSlice withLocalValue(ByteSlice key, ByteSlice versionKey, ByteSlice bytes) {
-        ByteSlice local = recordIn(entry(NewestSection.key(key)), versionKey);
+    private ByteSlice withLocalValue(ByteSlice versionKey, ByteSlice bytes) {
+        ByteSlice local = recordIn(entry(), versionKey);
         if (local == null) {
             local = inHistory(versionKey);
         }
@@ -242,33 +278,57 @@ final class SectionWriter {
                 : WriteRecord.decode(bytes).withValue(WriteRecord.inlineValue(local, 0)).encode();
     }
 
+    /// Returns a record of the history as it is after the writes so far.
     private @Nullable ByteSlice inHistory(ByteSlice versionKey) {
-        for (EngineBatch pending : List.of(batch, copies)) {
-            for (EngineBatch.Write write : pending.writes().reversed()) {
-                if (write.family() == Family.WRITE && write.key().equals(versionKey)) {
-                    return write.value();
-                }
-            }
-        }
-        return stored.get(Family.WRITE, versionKey);
+        Write pending = pendingInHistory(versionKey);
+        return pending == null
+                ? storedInHistory(versionKey)
+                : generations.open().recordIn(pending.value());
+    }
+
+    /// Returns the batch's last write of a record to the open generation.
+    private @Nullable Write pendingInHistory(ByteSlice versionKey) {
+        ByteSlice storedKey = generations.open().storedKey(versionKey);
+        Write pending = lastTo(storedKey, history.subList(firstInHistory, history.size()));
+        return pending == null ? lastTo(storedKey, copies.writes()) : pending;
+    }
+
+    private @Nullable ByteSlice storedInHistory(ByteSlice versionKey) {
+        return generations.get(versionKey, stored::get);
     }
 
     /// A commit by files removes its locks after it adds its records, and a lock refers to the value too.
-    private boolean hasOwnLock(ByteSlice key, ByteSlice record) {
-        ByteSlice locks = stored.get(Family.LOCK, key);
-        return locks != null
-                && LockRecord.decode(locks).belongsTo(WriteRecord.decode(record).start());
+    private boolean hasOwnLock(ByteSlice record) {
+        ByteSlice held = stored.get(Family.LOCK, key);
+        return held != null
+                && LockRecord.decode(held).belongsTo(WriteRecord.decode(record).start());
     }
 
-    private @Nullable ByteSlice entry(ByteSlice sectionKey) {
-        if (entries.containsKey(sectionKey)) {
-            return entries.get(sectionKey);
+    /// Returns the key's entry as it is after the writes so far.
+    private @Nullable ByteSlice entry() {
+        if (isEntryWritten) {
+            return writtenEntry;
         }
+        ByteSlice sectionKey = NewestSection.key(key);
         return lookup == null ? stored.get(Family.WRITE, sectionKey) : lookup.entry(sectionKey);
     }
 
+    private void writeEntry(@Nullable ByteSlice entry) {
+        isEntryWritten = true;
+        writtenEntry = entry;
+    }
+
+    private static @Nullable Write lastTo(ByteSlice storedKey, List<Write> writes) {
+        for (Write write : writes.reversed()) {
+            if (write.key().equals(storedKey)) {
+                return write;
+            }
+        }
+        return null;
+    }
+
     private static @Nullable ByteSlice recordIn(@Nullable ByteSlice entry, ByteSlice versionKey) {
-        return entry != null && NewestSection.commit(entry).equals(VersionKey.timestamp(versionKey))
+        return entry != null && NewestSection.isAt(entry, versionKey)
                 ? NewestSection.record(entry)
                 : null;
     }

@@ -6,13 +6,17 @@ import io.quorate.common.env.Promise;
 import io.quorate.region.api.BulkLoad;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.FamilyRanges;
 import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,10 +36,16 @@ public final class VersionEngine implements StorageEngine {
 
     private final AtomicInteger openLoads = new AtomicInteger();
 
-    /// Changed under the exclusive lock: raised after the data is converted, lowered before unconverted data is added.
+    /// Raised under the exclusive lock, after the data is converted.
     private volatile Frontier frontier;
 
-    /// Counts the changes of `frontier`, and the writes whose keys are not reported to `written`.
+    /// Changed under the exclusive lock.
+    private volatile Generations generations;
+
+    /// The greatest timestamp of a record that this object has written.
+    private final AtomicLong newestWritten = new AtomicLong();
+
+    /// Counts the changes of `frontier` and `generations`, and the writes whose keys are not reported to `written`.
     private final AtomicLong epoch = new AtomicLong();
 
     /// The user keys written since a step of the conversion began; null between steps.
@@ -44,6 +54,7 @@ public final class VersionEngine implements StorageEngine {
     public VersionEngine(StorageEngine stored) {
         this.stored = stored;
         frontier = Frontier.decode(stored.get(Family.STATE, Frontier.RECORD));
+        generations = Generations.decode(stored.get(Family.STATE, Generations.RECORD));
     }
 
     /// Whether the conversion has begun, which implies that all nodes know the layout.
@@ -78,7 +89,7 @@ public final class VersionEngine implements StorageEngine {
                 if (openLoads.get() > 0 || epoch.get() != epochBefore) {
                     return -1;
                 }
-                SectionWriter writer = new SectionWriter(stored, frontier, Map.of());
+                SectionWriter writer = new SectionWriter(stored, frontier, generations);
                 long bytes = step.promote(now, meanwhile, writer);
                 moveFrontier(step.end(), writer);
                 return bytes;
@@ -90,21 +101,125 @@ public final class VersionEngine implements StorageEngine {
         }
     }
 
-    /// Ingests a file of records by version keys. A leader builds those until its own store [#usesSections].
+    /// Ingests a file of records by version keys, and converts them if the conversion has begun. A
+    /// leader builds such files until its own store [#usesSections]. After a crash the caller has to
+    /// repeat this before the keys are read.
     ///
-    /// @param keys contains the file's user keys, which have to be converted again
+    /// @param keys contains the file's user keys
     public void ingestUnconverted(ByteSlice file, KeyRange keys) {
         exclusively(() -> {
             epoch.incrementAndGet();
-            if (frontier.covers(keys.start())) {
-                moveFrontier(keys.start(), new SectionWriter(stored, frontier, Map.of()));
-            }
             if (usesSections()) {
                 // The file is durable at once.
                 stored.flush();
             }
             ingest(Family.WRITE, file);
+            if (frontier.covers(keys.start())) {
+                promoteAll(keys.intersect(new KeyRange(ByteSlice.EMPTY, frontier.key())));
+            }
         });
+    }
+
+    /// Promotes the rows of a range whose newest version is in the first generation.
+    private void promoteAll(KeyRange keys) {
+        SectionWriter writer = new SectionWriter(stored, frontier, generations);
+        try (VersionSnapshot now = snapshot();
+                Cursor records =
+                        now.cursorOf(Generation.FIRST, FamilyRanges.of(Family.WRITE, keys), 0)) {
+            records.seekToFirst();
+            while (records.valid()) {
+                ByteSlice prefix = VersionKey.prefixOf(records.key());
+                ByteSlice key = VersionKey.userKeyOf(prefix);
+                ByteSlice change = KeyRecords.firstChange(records, prefix);
+                ByteSlice entry = now.sectionEntry(key);
+                if (change != null
+                        && WriteRecord.isPut(NewestSection.record(change))
+                        && (entry == null
+                                || !NewestSection.commit(entry)
+                                        .isAfter(NewestSection.commit(change)))) {
+                    writer.promote(key, change);
+                }
+                records.seek(VersionKey.prefix(key.successor()));
+            }
+        }
+        writer.finish(List.of());
+    }
+
+    /// Returns whether the history is kept in generations, which implies cluster version 6.
+    public boolean usesGenerations() {
+        return generations.isStarted();
+    }
+
+    /// Returns the generations that take no more records, oldest first.
+    public List<Generation> closedGenerations() {
+        return generations.closed();
+    }
+
+    public boolean isOpenGenerationEmpty() {
+        return isEmpty(generations.open().storedRange(ByteSlice.EMPTY, null));
+    }
+
+    /// Closes the open generation and begins the next one. Does nothing before the conversion has
+    /// ended, or during a bulk load.
+    ///
+    /// @param newestLoaded an upper bound on the timestamps of the records that were in the engine
+    ///     when it was opened, or that came in bulk loads
+    public void beginGeneration(Timestamp newestLoaded) {
+        exclusively(() -> {
+            if (frontier.key() == null && openLoads.get() == 0) {
+                Timestamp newest = Timestamp.max(newestLoaded, new Timestamp(newestWritten.get()));
+                store(generations.withNext(newest));
+            }
+        });
+    }
+
+    /// Deletes the deletion markers and long values that a page of the oldest generation names. That
+    /// generation must be closed, and no read may need it any more.
+    public ExpiredPage purgePage(KeyRange versionKeys) {
+        ExpiryScan.Found found;
+        try (VersionSnapshot now = snapshot()) {
+            found = ExpiryScan.page(now, versionKeys);
+        }
+        stored.write(found.values());
+        if (!found.markers().isEmpty()) {
+            exclusively(() -> deleteMarkers(found.markers()));
+        }
+        return found.page();
+    }
+
+    /// Looks at each entry again, because an applier may have replaced the marker since.
+    private void deleteMarkers(List<ByteSlice> versionKeys) {
+        EngineBatch batch = new EngineBatch();
+        for (ByteSlice versionKey : versionKeys) {
+            ByteSlice sectionKey = NewestSection.key(VersionKey.userKey(versionKey));
+            if (NewestSection.isAt(stored.get(Family.WRITE, sectionKey), versionKey)) {
+                batch.delete(Family.WRITE, sectionKey);
+            }
+        }
+        stored.write(batch);
+    }
+
+    /// Deletes the oldest generation, after all its pages are [purged][#purgePage].
+    public void dropOldestGeneration() {
+        exclusively(() -> store(generations.withoutOldest()));
+        // A crash just here leaves the records, which the next drop deletes too.
+        ByteSlice end = generations.all().getFirst().prefix();
+        KeyRange first = Generation.FIRST.storedRange(ByteSlice.EMPTY, null);
+        shared(() -> {
+            for (KeyRange keys : List.of(first, new KeyRange(Generation.KEY_SPACE, end))) {
+                if (!isEmpty(keys)) {
+                    stored.discardRange(Family.WRITE, keys.start(), keys.end());
+                }
+            }
+        });
+    }
+
+    /// Returns about how many bytes the history has before compression.
+    public long historyBytes() {
+        return generations.all().stream()
+                .map(generation -> generation.storedRange(ByteSlice.EMPTY, null))
+                .mapToLong(keys -> stored.estimateBytes(Family.WRITE, keys.start(), keys.end()))
+                .sum();
     }
 
     /// Ingests a file for the newest section, or for another family than WRITE.
@@ -122,30 +237,29 @@ public final class VersionEngine implements StorageEngine {
 
     @Override
     public void write(EngineBatch batch) {
-        write(batch, Map.of());
+        if (!generations.isStarted() && deletesOnlyHistory(batch)) {
+            stored.write(batch);
+        } else {
+            write(List.of(KeyedWrites.of(batch)));
+        }
     }
 
-    /// As [#write(EngineBatch)], without reading the versions that the caller knows.
+    /// Writes the batches of some regions as one.
     ///
-    /// @param replaced by the version keys of some changes: the [entry][NewestSection] that each follows, or no bytes if the key
-    ///     had no row
-    public void write(EngineBatch batch, Map<ByteSlice, ByteSlice> replaced) {
+    /// @param regions no two have a key in common
+    public void write(List<KeyedWrites> regions) {
         boolean hasRecords = false;
         boolean deletesRecords = false;
-        for (EngineBatch.Write write : batch.writes()) {
-            if (write.family() == Family.WRITE) {
-                hasRecords = true;
-                deletesRecords |= write.value() == null;
-            }
+        for (KeyedWrites region : regions) {
+            hasRecords |= region.hasRecords();
+            deletesRecords |= region.deletesRecords();
         }
-        if (deletesRecords && deletesOnlyHistory(batch)) {
-            stored.write(batch);
-        } else if (deletesRecords) {
-            exclusively(() -> translate(batch, replaced));
+        if (deletesRecords) {
+            exclusively(() -> translate(regions));
         } else if (hasRecords) {
-            shared(() -> translate(batch, replaced));
+            shared(() -> translate(regions));
         } else {
-            stored.write(batch);
+            translate(regions);
         }
     }
 
@@ -178,25 +292,35 @@ public final class VersionEngine implements StorageEngine {
         return true;
     }
 
-    private void translate(EngineBatch batch, Map<ByteSlice, ByteSlice> replaced) {
-        SectionWriter writer = new SectionWriter(stored, frontier, replaced);
+    private void translate(List<KeyedWrites> regions) {
+        SectionWriter writer = new SectionWriter(stored, frontier, generations);
         Queue<ByteSlice> watcher = written;
-        for (EngineBatch.Write write : batch.writes()) {
-            writer.add(write);
-            if (watcher != null && write.family() == Family.WRITE) {
-                watcher.add(VersionKey.userKey(write.key()));
+        List<EngineBatch.Write> state = new ArrayList<>();
+        for (KeyedWrites region : regions) {
+            writer.addAll(region);
+            state.addAll(region.state());
+            if (region.hasRecords()) {
+                newestWritten.accumulateAndGet(region.newest().value(), Math::max);
+                if (watcher != null) {
+                    region.keys().forEach(group -> watcher.add(group.key()));
+                }
             }
         }
-        writer.finish();
+        writer.finish(state);
     }
 
     @Override
     public VersionSnapshot snapshot() {
         long epochBefore = epoch.get();
-        Frontier known = frontier;
+        Frontier knownFrontier = frontier;
+        Generations knownGenerations = generations;
         EngineSnapshot snapshot = stored.snapshot();
         return epoch.get() == epochBefore
-                ? new VersionSnapshot(snapshot, known)
+                ? new VersionSnapshot(
+                        snapshot,
+                        knownFrontier,
+                        knownGenerations,
+                        new Timestamp(newestWritten.get()))
                 : VersionSnapshot.of(snapshot);
     }
 
@@ -226,6 +350,7 @@ public final class VersionEngine implements StorageEngine {
                     new SectionLoad(
                             stored,
                             usesSections(),
+                            generations.open(),
                             () -> {
                                 epoch.incrementAndGet();
                                 openLoads.decrementAndGet();
@@ -240,14 +365,14 @@ public final class VersionEngine implements StorageEngine {
     @Override
     public void deleteRange(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
         shared(() ->
-                sections(family, lower, upper)
+                sectionsToDelete(family, lower, upper)
                         .forEach(part -> stored.deleteRange(family, part.start(), part.end())));
     }
 
     @Override
     public void discardRange(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
         shared(() ->
-                sections(family, lower, upper)
+                sectionsToDelete(family, lower, upper)
                         .forEach(part -> stored.discardRange(family, part.start(), part.end())));
     }
 
@@ -327,23 +452,49 @@ public final class VersionEngine implements StorageEngine {
         stored.close();
     }
 
-    /// Where a range is stored. The history comes first, so that a deletion in this order keeps the invariants.
-    private static List<KeyRange> sections(
-            Family family, ByteSlice lower, @Nullable ByteSlice upper) {
+    /// Returns where a range is stored. The oldest history comes first, so that a deletion in this
+    /// order keeps the invariants.
+    private List<KeyRange> sections(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
         if (family != Family.WRITE) {
             return List.of(new KeyRange(lower, upper));
         }
+        List<KeyRange> parts = new ArrayList<>();
+        generations.all().forEach(generation -> parts.add(generation.storedRange(lower, upper)));
         KeyRange keys = NewestSection.userKeysBetween(lower, upper);
-        return List.of(
-                new KeyRange(NewestSection.excludedFrom(lower), upper),
-                new KeyRange(NewestSection.lower(keys), NewestSection.upper(keys)));
+        parts.add(new KeyRange(NewestSection.lower(keys), NewestSection.upper(keys)));
+        return parts;
+    }
+
+    /// Leaves out the generations that have no such keys, since each range deletion slows reads down.
+    private List<KeyRange> sectionsToDelete(
+            Family family, ByteSlice lower, @Nullable ByteSlice upper) {
+        return sections(family, lower, upper).stream()
+                .filter(part ->
+                        family != Family.WRITE
+                                || !Generation.isInKeySpace(part.start())
+                                || !isEmpty(part))
+                .toList();
+    }
+
+    private boolean isEmpty(KeyRange storedKeys) {
+        try (EngineSnapshot now = stored.snapshot()) {
+            return now.countBytes(Family.WRITE, storedKeys.start(), storedKeys.end(), 1) == 0;
+        }
     }
 
     private void moveFrontier(@Nullable ByteSlice key, SectionWriter writer) {
         Frontier moved = new Frontier(true, key);
-        writer.add(new EngineBatch.Write(Family.STATE, Frontier.RECORD, moved.encode()));
-        writer.finish();
+        writer.finish(
+                List.of(new EngineBatch.Write(Family.STATE, Frontier.RECORD, moved.encode())));
         frontier = moved;
+        epoch.incrementAndGet();
+    }
+
+    private void store(Generations changed) {
+        EngineBatch batch = new EngineBatch();
+        batch.put(Family.STATE, Generations.RECORD, changed.encode());
+        stored.write(batch);
+        generations = changed;
         epoch.incrementAndGet();
     }
 

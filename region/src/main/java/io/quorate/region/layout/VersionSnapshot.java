@@ -9,6 +9,7 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.FamilyRanges;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +18,17 @@ import org.jspecify.annotations.Nullable;
 public final class VersionSnapshot implements EngineSnapshot {
     private final EngineSnapshot stored;
     private final Frontier frontier;
+    private final Generations generations;
+    private final Timestamp newestWritten;
 
-    VersionSnapshot(EngineSnapshot stored, Frontier frontier) {
+    /// @param newestWritten about the timestamp of the store's newest record; zero if unknown
+    VersionSnapshot(
+            EngineSnapshot stored,
+            Frontier frontier,
+            Generations generations,
+            Timestamp newestWritten) {
+        this.newestWritten = newestWritten;
+        this.generations = generations;
         this.stored = stored;
         this.frontier = frontier;
     }
@@ -28,12 +38,20 @@ public final class VersionSnapshot implements EngineSnapshot {
         return snapshot instanceof VersionSnapshot view
                 ? view
                 : new VersionSnapshot(
-                        snapshot, Frontier.decode(snapshot.get(Family.STATE, Frontier.RECORD)));
+                        snapshot,
+                        Frontier.decode(snapshot.get(Family.STATE, Frontier.RECORD)),
+                        Generations.decode(snapshot.get(Family.STATE, Generations.RECORD)),
+                        Timestamp.ZERO);
     }
 
     /// As [VersionEngine#usesSections].
     public boolean usesSections() {
         return frontier.isStarted();
+    }
+
+    /// As [VersionEngine#usesGenerations].
+    public boolean usesGenerations() {
+        return generations.isStarted();
     }
 
     /// A cursor from user keys to the [entries][NewestSection] of their newest changes.
@@ -50,8 +68,7 @@ public final class VersionSnapshot implements EngineSnapshot {
 
     /// A cursor over the history section alone, by version keys.
     public Cursor history(KeyRange range) {
-        KeyRange bounds = FamilyRanges.of(Family.WRITE, range);
-        return stored.cursor(Family.WRITE, bounds.start(), bounds.end());
+        return allGenerations(FamilyRanges.of(Family.WRITE, range), 0);
     }
 
     /// What the newest section has for a user key. Before the conversion the history may have a newer change.
@@ -85,12 +102,12 @@ public final class VersionSnapshot implements EngineSnapshot {
 
     @Override
     public @Nullable ByteSlice get(Family family, ByteSlice key) {
-        ByteSlice value = stored.get(family, key);
         if (family != Family.WRITE) {
-            return value;
+            return stored.get(family, key);
         }
+        ByteSlice value = generations.get(key, stored::get);
         ByteSlice entry = sectionEntry(VersionKey.userKey(key));
-        if (entry == null || !NewestSection.commit(entry).equals(VersionKey.timestamp(key))) {
+        if (entry == null || !NewestSection.isAt(entry, key)) {
             return value;
         }
         ByteSlice record = NewestSection.record(entry);
@@ -115,11 +132,14 @@ public final class VersionSnapshot implements EngineSnapshot {
         if (family != Family.WRITE) {
             return storedCursor(family, lower, upper, tombstonesMax);
         }
-        return new MergedCursor(
-                stored,
-                section(NewestSection.userKeysBetween(lower, upper), tombstonesMax),
-                storedCursor(family, NewestSection.excludedFrom(lower), upper, tombstonesMax),
-                new KeyRange(lower, upper));
+        KeyRange bounds = new KeyRange(lower, upper);
+        return new UnionCursor(
+                allGenerations(bounds, tombstonesMax),
+                new NewestVersionsCursor(
+                        section(NewestSection.userKeysBetween(lower, upper), tombstonesMax),
+                        bounds),
+                (key, ofHistory, ofSection) ->
+                        NewestSection.prevailing(key, ofHistory, ofSection, stored::get));
     }
 
     @Override
@@ -129,6 +149,41 @@ public final class VersionSnapshot implements EngineSnapshot {
 
     EngineSnapshot stored() {
         return stored;
+    }
+
+    Generations generations() {
+        return generations;
+    }
+
+    /// Returns this snapshot as it would be without its oldest generation. Do not close the result.
+    VersionSnapshot withoutOldestGeneration() {
+        return new VersionSnapshot(stored, frontier, generations.withoutOldest(), newestWritten);
+    }
+
+    Timestamp newestWritten() {
+        return newestWritten;
+    }
+
+    private Cursor allGenerations(KeyRange versionKeys, int tombstonesMax) {
+        List<Generation> all = generations.all();
+        Cursor union = cursorOf(all.getFirst(), versionKeys, tombstonesMax);
+        for (int i = 1; i < all.size(); i++) {
+            union =
+                    UnionCursor.preferringNewer(
+                            union, cursorOf(all.get(i), versionKeys, tombstonesMax));
+        }
+        return union;
+    }
+
+    /// Opens a cursor over one generation, by version keys.
+    Cursor cursorOf(Generation generation, KeyRange versionKeys, int tombstonesMax) {
+        KeyRange keys = generation.storedRange(versionKeys.start(), versionKeys.end());
+        if (generation.isFirst()) {
+            return storedCursor(Family.WRITE, keys.start(), keys.end(), tombstonesMax);
+        }
+        // Later generations are not swept, and so have no runs of tombstones.
+        return new GenerationCursor(
+                stored.cursor(Family.WRITE, keys.start(), keys.end()), generation);
     }
 
     boolean isConverted(ByteSlice key) {
@@ -149,7 +204,8 @@ public final class VersionSnapshot implements EngineSnapshot {
                         Family.WRITE,
                         NewestSection.lower(range),
                         NewestSection.upper(range),
-                        tombstonesMax));
+                        tombstonesMax),
+                NewestSection.START);
     }
 
     private Cursor storedCursor(

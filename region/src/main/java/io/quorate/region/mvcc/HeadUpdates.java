@@ -6,44 +6,53 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.HeadUpdate;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.KeyedWrites;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// All writes of a batch to one key. They change its head in one step, so that no reader sees a lock gone before its
 /// version is there.
 public final class HeadUpdates implements HeadUpdate {
-    private final List<EngineBatch.Write> writes = new ArrayList<>(2);
+    private final KeyedWrites.OfKey group;
 
-    private HeadUpdates() {}
+    private HeadUpdates(KeyedWrites.OfKey group) {
+        this.group = group;
+    }
 
-    public static Map<ByteSlice, HeadUpdates> of(EngineBatch batch) {
-        Map<ByteSlice, HeadUpdates> byKey = LinkedHashMap.newLinkedHashMap(batch.writes().size());
-        for (EngineBatch.Write write : batch.writes()) {
-            if (concernsHead(write)) {
-                ByteSlice key =
-                        write.family() == Family.LOCK
-                                ? write.key()
-                                : VersionKey.userKey(write.key());
-                byKey.computeIfAbsent(key, _ -> new HeadUpdates()).writes.add(write);
+    /// Returns the updates of the keys whose heads a batch changes.
+    public static List<HeadUpdate> of(KeyedWrites batch) {
+        List<HeadUpdate> updates = new ArrayList<>(batch.keys().size());
+        for (KeyedWrites.OfKey group : batch.keys()) {
+            for (KeyedWrites.Write write : group.writes()) {
+                if (concernsHead(write.stored())) {
+                    updates.add(new HeadUpdates(group));
+                    break;
+                }
             }
         }
-        return byKey;
+        return updates;
     }
 
     private static boolean concernsHead(EngineBatch.Write write) {
         ByteSlice value = write.value();
-        return write.family() != Family.STATE
-                && (write.family() != Family.WRITE || value == null || WriteRecord.isChange(value));
+        return write.family() != Family.WRITE || value == null || WriteRecord.isChange(value);
+    }
+
+    @Override
+    public ByteSlice key() {
+        return group.key();
     }
 
     @Override
     public @Nullable ByteSlice apply(ByteSlice before) {
         KeyHead head = KeyHead.decode(before);
-        for (EngineBatch.Write write : writes) {
+        for (KeyedWrites.Write keyed : group.writes()) {
+            EngineBatch.Write write = keyed.stored();
+            if (!concernsHead(write)) {
+                continue;
+            }
             ByteSlice value = write.value();
             if (write.family() == Family.LOCK) {
                 head = head.withLocks(value);

@@ -223,33 +223,35 @@ public final class MvccReader implements AutoCloseable {
 
     /// The value visible at `read`, locks aside.
     public @Nullable ByteSlice valueAt(ByteSlice key, Timestamp read) {
-        return snapshot.value(key, changeAt(key, read));
+        return snapshot.value(key, changeAt(key, read, read));
     }
 
-    private @Nullable ByteSlice changeAt(ByteSlice key, Timestamp at) {
+    /// @param since see [KeyRecords#olderChangeAt]
+    private @Nullable ByteSlice changeAt(ByteSlice key, Timestamp since, Timestamp at) {
         ByteSlice newest = newestChange(key);
-        boolean isTooNew = newest != null && NewestSection.commit(newest).isAfter(at);
-        return assumed.changeAt(key, at, isTooNew ? records.olderChangeAt(key, at) : newest);
+        ByteSlice stored =
+                newest != null && NewestSection.commit(newest).isAfter(at)
+                        ? records.olderChangeAt(key, since, at, newest)
+                        : newest;
+        return assumed.changeAt(key, at, stored);
     }
 
     /// The versions that a command's changes replace, for its log entry: replicas then need not read them. The keys must stay
-    /// latched until it is applied. Rows with long values are left out, since stores differ in where they keep those.
+    /// latched until it is applied. Rows with long values are left out.
     ///
-    /// @return as [io.quorate.region.layout.VersionEngine#write(EngineBatch, Map)] takes it
-    public Map<ByteSlice, ByteSlice> replacedBy(EngineBatch batch) {
+    /// @return by position in the batch, as [io.quorate.region.layout.KeyedWrites] takes them
+    public List<@Nullable ByteSlice> replacedBy(EngineBatch batch) {
         if (batch.isEmpty() || !usesSections()) {
-            return Map.of();
+            return List.of();
         }
-        Map<ByteSlice, ByteSlice> replaced = HashMap.newHashMap(batch.writes().size());
+        List<@Nullable ByteSlice> replaced = new ArrayList<>(batch.writes().size());
         for (EngineBatch.Write write : batch.writes()) {
             ByteSlice record = write.value();
-            if (write.family() == Family.WRITE && record != null && WriteRecord.isChange(record)) {
-                Cancellation.step();
-                ByteSlice before = shortPredecessor(write.key());
-                if (before != null) {
-                    replaced.put(write.key(), before);
-                }
-            }
+            Cancellation.step();
+            replaced.add(
+                    write.family() == Family.WRITE && record != null && WriteRecord.isChange(record)
+                            ? shortPredecessor(write.key())
+                            : null);
         }
         return replaced;
     }
@@ -270,7 +272,9 @@ public final class MvccReader implements AutoCloseable {
             return ByteSlice.EMPTY;
         }
         ByteSlice value = NewestSection.inlineValue(entry);
-        return value != null && ShortValue.fits(value) ? entry : null;
+        int bytesMax =
+                snapshot.usesGenerations() ? ShortValue.REPLACED_BYTES_MAX : ShortValue.BYTES_MAX;
+        return value != null && value.length() <= bytesMax ? entry : null;
     }
 
     /// Whether files of new records are to be built for the newest section.
@@ -318,7 +322,7 @@ public final class MvccReader implements AutoCloseable {
         if (newer != null || stored != null) {
             return newer == null ? stored : newer;
         }
-        ByteSlice change = changeAt(key, Timestamp.MAX);
+        ByteSlice change = changeAt(key, floor, Timestamp.MAX);
         return change != null
                         && NewestSection.commit(change).isAfter(floor)
                         && valueAt(key, floor) == null
@@ -356,7 +360,7 @@ public final class MvccReader implements AutoCloseable {
 
     /// When the key's value last changed up to `at`; zero if never.
     public Timestamp lastChange(ByteSlice key, Timestamp at) {
-        ByteSlice change = changeAt(key, at);
+        ByteSlice change = changeAt(key, Timestamp.ZERO, at);
         return change == null ? Timestamp.ZERO : NewestSection.commit(change);
     }
 

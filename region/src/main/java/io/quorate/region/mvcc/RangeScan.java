@@ -280,7 +280,12 @@ public final class RangeScan implements AutoCloseable {
         boolean isVisible = !newestOfKey.isAfter(view.read());
         ByteSlice value =
                 snapshot.engine()
-                        .value(key, isVisible ? newest : history.olderChangeAt(key, view.read()));
+                        .value(
+                                key,
+                                isVisible
+                                        ? newest
+                                        : history.olderChangeAt(
+                                                key, view.read(), view.read(), newest));
         writes.pass(key, isVisible && value == null ? newestOfKey : null);
         return value;
     }

@@ -97,16 +97,21 @@ public final class SpanCheck {
     private @Nullable KeyError checkKey(ByteSlice key, ByteSlice newest) {
         ByteSlice entry =
                 NewestSection.commit(newest).isAfter(request.commit())
-                        ? history.olderChangeAt(key, request.commit())
+                        ? changeAt(key, request.commit(), newest)
                         : newest;
         while (entry != null && NewestSection.commit(entry).isAfter(request.snapshot())) {
             Version change = NewestSection.version(entry);
             if (!change.record().start().equals(request.start())) {
                 return new KeyError.WriteConflict(key, change.record().start(), change.at());
             }
-            entry = history.olderChangeAt(key, new Timestamp(change.at().value() - 1));
+            entry = changeAt(key, new Timestamp(change.at().value() - 1), newest);
         }
         return null;
+    }
+
+    /// A deletion since the transaction's snapshot is a conflict too, so the search must find it.
+    private @Nullable ByteSlice changeAt(ByteSlice key, Timestamp at, ByteSlice newest) {
+        return history.olderChangeAt(key, Timestamp.min(request.snapshot(), at), at, newest);
     }
 
     private @Nullable KeyError checkLocks(KeyRange span) {

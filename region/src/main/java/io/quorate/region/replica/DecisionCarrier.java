@@ -16,9 +16,9 @@ import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.replica.concurrency.Latches;
 import io.quorate.region.replica.concurrency.ReadGuard;
 import io.quorate.tso.api.Timestamp;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +106,7 @@ record DecisionCarrier(
         }
         RegionEntry.Write empty =
                 new RegionEntry.Write(
-                        machine.descriptor().epoch(), null, new EngineBatch(), Map.of());
+                        machine.descriptor().epoch(), null, new EngineBatch(), List.of());
         for (int from = 0; from < keys.size(); from += KEYS_PER_ENTRY) {
             List<ByteSlice> page = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_ENTRY));
             carry(
@@ -150,7 +150,7 @@ record DecisionCarrier(
                 return null;
             }
             EngineBatch commits;
-            Map<ByteSlice, ByteSlice> replaced;
+            List<@Nullable ByteSlice> replaced;
             CachedRows.Reader cached = machine.cache().rows().reader();
             try (EngineSnapshot snapshot = context.engine().snapshot();
                     MvccReader reader =
@@ -180,12 +180,13 @@ record DecisionCarrier(
     }
 
     private static RegionEntry prepend(
-            EngineBatch commits, Map<ByteSlice, ByteSlice> replaced, RegionEntry.Write entry) {
+            EngineBatch commits, List<@Nullable ByteSlice> replaced, RegionEntry.Write entry) {
         EngineBatch writes = new EngineBatch();
         writes.writes().addAll(commits.writes());
         writes.writes().addAll(entry.writes().writes());
-        Map<ByteSlice, ByteSlice> allReplaced = new HashMap<>(replaced);
-        allReplaced.putAll(entry.replaced());
+        List<@Nullable ByteSlice> allReplaced = new ArrayList<>(replaced);
+        allReplaced.addAll(Collections.nCopies(commits.writes().size() - replaced.size(), null));
+        allReplaced.addAll(entry.replaced());
         return new RegionEntry.Write(entry.epoch(), entry.opensFor(), writes, allReplaced);
     }
 }

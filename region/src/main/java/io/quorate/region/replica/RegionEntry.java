@@ -14,9 +14,7 @@ import io.quorate.region.command.VersionFiles;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What a region's log holds. Every entry names the epoch it was made for: applied at another one it
@@ -56,8 +54,13 @@ sealed interface RegionEntry {
             RegionEpoch epoch,
             @Nullable Timestamp opensFor,
             EngineBatch writes,
-            Map<ByteSlice, ByteSlice> replaced)
-            implements RegionEntry {}
+            List<@Nullable ByteSlice> replaced)
+            implements RegionEntry {
+        /// Returns the version that the write at a position replaces; null if the entry lacks it.
+        @Nullable ByteSlice replacedAt(int position) {
+            return position < replaced.size() ? replaced.get(position) : null;
+        }
+    }
 
     /// Adds the files of a bulk load, or of a phase of a large commit.
     ///
@@ -151,8 +154,8 @@ sealed interface RegionEntry {
     private int payloadBytes() {
         long bytes = 0;
         if (this instanceof Write write) {
-            for (ByteSlice entry : write.replaced.values()) {
-                bytes += ByteWriter.sizeOf(entry);
+            for (ByteSlice entry : write.replaced) {
+                bytes += entry == null ? 0 : ByteWriter.sizeOf(entry);
             }
             for (EngineBatch.Write each : write.writes.writes()) {
                 ByteSlice value = each.value();
@@ -228,10 +231,10 @@ sealed interface RegionEntry {
     private static void putWrites(ByteWriter out, Write entry) {
         EngineBatch batch = entry.writes;
         out.putVarInt(batch.writes().size());
-        for (EngineBatch.Write write : batch.writes()) {
+        for (int i = 0; i < batch.writes().size(); i++) {
+            EngineBatch.Write write = batch.writes().get(i);
             ByteSlice value = write.value();
-            ByteSlice replaced =
-                    write.family() == Family.WRITE ? entry.replaced.get(write.key()) : null;
+            ByteSlice replaced = entry.replacedAt(i);
             out.putByte(
                     (replaced == null ? 0 : HAS_REPLACED)
                             | familyNumber(write.family()) << 1
@@ -248,7 +251,7 @@ sealed interface RegionEntry {
 
     private static Write getWrite(RegionEpoch epoch, @Nullable Timestamp opensFor, ByteReader in) {
         int count = in.getCount();
-        Map<ByteSlice, ByteSlice> replaced = HashMap.newHashMap(count);
+        List<@Nullable ByteSlice> replaced = new ArrayList<>(count);
         EngineBatch batch = new EngineBatch();
         for (int i = 0; i < count; i++) {
             int tag = in.getByte();
@@ -259,9 +262,7 @@ sealed interface RegionEntry {
             } else {
                 batch.put(family, key, in.getBytes());
             }
-            if ((tag & HAS_REPLACED) != 0) {
-                replaced.put(key, in.getBytes());
-            }
+            replaced.add((tag & HAS_REPLACED) == 0 ? null : in.getBytes());
         }
         return new Write(epoch, opensFor, batch, replaced);
     }

@@ -18,6 +18,7 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.command.VersionFiles;
 import io.quorate.region.format.VersionKey;
+import io.quorate.region.layout.KeyedWrites;
 import io.quorate.region.layout.TieredLock;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.merge.MergeState;
@@ -37,9 +38,7 @@ import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -435,8 +434,7 @@ final class RegionMachine implements BatchingMachine {
     /// batch as its data, and no region reports anything before the engine has that.
     private void applyTogether(List<Writes> regions) {
         List<Batch> batches = new ArrayList<>(regions.size());
-        EngineBatch writes = new EngineBatch();
-        Map<ByteSlice, ByteSlice> replaced = new HashMap<>();
+        List<KeyedWrites> writes = new ArrayList<>(regions.size());
         merged.shared().lock();
         try {
             for (Writes region : regions) {
@@ -446,19 +444,20 @@ final class RegionMachine implements BatchingMachine {
                             .addAll(Collections.nCopies(count, new ApplyResult.StaleEpoch()));
                     continue;
                 }
-                Batch batch = region.machine().new Batch(replaced);
+                Batch batch = region.machine().new Batch();
                 for (int i = 0; i < count; i++) {
                     region.results()
                             .add(batch.add(region.entries().get(i), region.decoded().get(i)));
                 }
-                region.machine().beginWrite(batch);
-                writes.writes().addAll(batch.writes.writes());
+                writes.add(region.machine().beginWrite(batch));
                 batches.add(batch);
             }
             if (!batches.isEmpty()) {
-                engine.write(writes, replaced);
+                engine.write(writes);
             }
-            batches.forEach(batch -> batch.machine().endWrite(batch));
+            for (int i = 0; i < batches.size(); i++) {
+                batches.get(i).machine().endWrite(batches.get(i), writes.get(i));
+            }
         } finally {
             merged.shared().unlock();
         }
@@ -484,7 +483,7 @@ final class RegionMachine implements BatchingMachine {
             if (lifecycle.isStopped()) {
                 return Collections.nCopies(entries.size(), new ApplyResult.StaleEpoch());
             }
-            Batch batch = new Batch(new HashMap<>());
+            Batch batch = new Batch();
             List<Object> results = new ArrayList<>(entries.size());
             for (int i = 0; i < entries.size(); i++) {
                 // Files do not wait for the batch, and must not overtake the locks that they
@@ -494,7 +493,7 @@ final class RegionMachine implements BatchingMachine {
                         && batch.size() > 0
                         && !batch.isLost) {
                     write(batch);
-                    batch = new Batch(new HashMap<>());
+                    batch = new Batch();
                 }
                 results.add(
                         batch.isLost
@@ -503,7 +502,7 @@ final class RegionMachine implements BatchingMachine {
                 if (decoded.get(i) instanceof RegionEntry.Checksum(_, long id)
                         && results.getLast() instanceof ApplyResult.Written) {
                     write(batch);
-                    batch = new Batch(new HashMap<>());
+                    batch = new Batch();
                     listener.checksumDue(id);
                 }
             }
@@ -515,20 +514,23 @@ final class RegionMachine implements BatchingMachine {
     }
 
     private void write(Batch batch) {
-        beginWrite(batch);
-        engine.write(batch.writes, batch.replaced);
-        endWrite(batch);
+        KeyedWrites writes = beginWrite(batch);
+        engine.write(List.of(writes));
+        endWrite(batch, writes);
     }
 
     /// Completes the batch with its records, and tells the caches which keys are about to change.
-    private void beginWrite(Batch batch) {
+    /// Returns its writes by key.
+    private KeyedWrites beginWrite(Batch batch) {
         RegionRecords.putApplied(batch.writes, batch.descriptor.id(), batch.applied);
         if (!batch.mergeState.equals(mergeState)) {
             RegionRecords.putMergeState(batch.writes, batch.descriptor.id(), batch.mergeState);
         }
         changes.addKeysOf(batch.writes, batch.applied.index());
-        cache.beginWrite(() -> changedKeys(batch.writes));
+        KeyedWrites writes = new KeyedWrites(batch.writes, batch.replaced);
+        cache.beginWrite(() -> writes.keys().stream().map(KeyedWrites.OfKey::key).toList());
         cache.dead().beginWrite(batch.writes);
+        return writes;
     }
 
     /// Publishes a batch that is in the engine. The order matters, because readers take no lock:
@@ -538,9 +540,9 @@ final class RegionMachine implements BatchingMachine {
     ///    descriptor, which admits writes to the source's keys: they must commit above every read that the source has served.
     /// 3. The new state is published.
     /// 4. The listener is told, so that the requests which it wakes see that state.
-    private void endWrite(Batch batch) {
+    private void endWrite(Batch batch, KeyedWrites writes) {
         cache.dead().endWrite();
-        cache.endWrite(() -> HeadUpdates.of(batch.writes));
+        cache.endWrite(() -> HeadUpdates.of(writes));
         if (!batch.mergedRegions.isEmpty()) {
             cache.invalidateAll();
         } else if (batch.movesRows) {
@@ -592,23 +594,13 @@ final class RegionMachine implements BatchingMachine {
         }
     }
 
-    private static List<ByteSlice> changedKeys(EngineBatch batch) {
-        List<ByteSlice> keys = new ArrayList<>();
-        for (EngineBatch.Write write : batch.writes()) {
-            switch (write.family()) {
-                case LOCK -> keys.add(write.key());
-                case WRITE -> keys.add(VersionKey.userKey(write.key()));
-                // What stands in the others has a record in one of these.
-                default -> {}
-            }
-        }
-        return keys;
-    }
-
     /// Entries on their way into the engine.
     private final class Batch {
         private final EngineBatch writes = new EngineBatch();
-        private final Map<ByteSlice, ByteSlice> replaced;
+
+        /// The versions that the first of `writes` replace, by position.
+        private final List<@Nullable ByteSlice> replaced = new ArrayList<>();
+
         private final List<ByteSlice> removedLocks = new ArrayList<>();
         private final List<RegionDescriptor> newRegions = new ArrayList<>();
         private boolean changesLocks;
@@ -628,11 +620,6 @@ final class RegionMachine implements BatchingMachine {
 
         /// Whether rows went otherwise than by `writes`.
         private boolean movesRows;
-
-        /// @param replaced shared by the batches that are written together
-        Batch(Map<ByteSlice, ByteSlice> replaced) {
-            this.replaced = replaced;
-        }
 
         RegionMachine machine() {
             return RegionMachine.this;
@@ -761,7 +748,10 @@ final class RegionMachine implements BatchingMachine {
             if (opensFor != null && opensFor.isBefore(retention.safePoint())) {
                 return new ApplyResult.TooOld(retention.safePoint());
             }
-            replaced.putAll(write.replaced());
+            while (replaced.size() < size()) {
+                replaced.add(null);
+            }
+            replaced.addAll(write.replaced());
             long records = 0;
             Timestamp newest = applied.newest();
             for (EngineBatch.Write one : write.writes().writes()) {

@@ -11,7 +11,6 @@ import io.quorate.region.replica.state.RegionSnapshot;
 import io.quorate.region.replica.state.StoreData;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Replaces a replica's data by a snapshot. The replica applies no entries meanwhile, but its neighbours on the store do.
@@ -119,7 +118,7 @@ record SnapshotInstaller(StoreData store, RegionMachine machine, RegionMachine.L
             store.engine().write(records);
             machine.adopt(label, reached, snapshot.members());
             machine.cache().invalidateAll();
-            machine.cache().endWrite(Map::of);
+            machine.cache().endWrite(List::of);
             machine.lifecycle().endInstall();
         } finally {
             store.merged().shared().unlock();

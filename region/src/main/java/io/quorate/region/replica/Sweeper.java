@@ -1,10 +1,12 @@
 package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionId;
+import io.quorate.region.layout.KeyedWrites;
 import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.HeadUpdates;
 import io.quorate.region.mvcc.SweepStep;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Deletes what nobody can see any more from a replica's data, a page at a time. Each replica does so by
 /// itself: what one has deleted and another one not yet, no read and no command can tell.
+///
+/// A store whose history is in generations deletes versions by [io.quorate.region.expiry] instead,
+/// and its sweeps only trim the [ChangeIndex].
 final class Sweeper {
     private static final int PAGE_RECORDS = 512;
 
@@ -69,6 +74,10 @@ final class Sweeper {
     /// Whether a sweep pays after so many records were written. A region of few large rows never reaches the minimum, nor
     /// does one of a small region size: unswept, it would neither free its space nor merge.
     boolean isWorthIt(long unswept) {
+        // A region that is not collected would keep the generations of all its stores.
+        if (ClusterFeature.HISTORY_GENERATIONS.isActive(context.env())) {
+            return unswept > 0;
+        }
         if (unswept >= context.garbageMin()) {
             return unswept >= Math.min(kept / GARBAGE_SHARE, GARBAGE_ALWAYS_WORTH_IT);
         }
@@ -119,7 +128,7 @@ final class Sweeper {
     /// Sweeps one page, and returns whether another follows.
     private boolean advance(Pass current) {
         KeyRange range = machine.descriptor().range();
-        if (!range.contains(current.from)) {
+        if (context.engine().usesGenerations() || !range.contains(current.from)) {
             return false;
         }
         GarbageScan.Page page =
@@ -157,7 +166,7 @@ final class Sweeper {
         }
         int deletes = page.garbage().writes().size();
         context.engine().write(page.garbage());
-        machine.cache().rows().update(() -> HeadUpdates.of(page.garbage()));
+        machine.cache().rows().update(() -> HeadUpdates.of(KeyedWrites.of(page.garbage())));
         context.written().add((long) DELETE_BYTES * deletes);
         context.metrics().sweptVersions().add(deletes);
         return page;

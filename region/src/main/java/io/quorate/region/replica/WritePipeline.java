@@ -44,7 +44,6 @@ import io.quorate.region.replica.concurrency.LockWaiters;
 import io.quorate.region.replica.concurrency.ReadGuard;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -474,7 +473,7 @@ final class WritePipeline {
                                 epoch,
                                 ready.opensFor(),
                                 writes,
-                                ready.latchesAllKeys() ? reader.replacedBy(writes) : Map.of());
+                                ready.latchesAllKeys() ? reader.replacedBy(writes) : List.of());
                 return new Judged(ready, outcome, entry, decided);
             }
         }

@@ -50,7 +50,7 @@ final class DeferredReclaimTest {
                 batch.delete(Family.WRITE, key(number));
             }
             engine.write(batch);
-            reclaimer.addKeys(Family.WRITE, key(0), key(KEYS), (long) TENTH * VALUE_BYTES);
+            reclaimer.addKeys(ColumnFamily.WRITE, key(0), key(KEYS), (long) TENTH * VALUE_BYTES);
             reclaimer.run();
         }
         assertStores(7 * TENTH);
@@ -97,7 +97,7 @@ final class DeferredReclaimTest {
 
     private void deleteRange(int from, int to, boolean isDiscarded) throws RocksDBException {
         engine.deleteRange(Family.WRITE, key(from), key(to));
-        reclaimer.addRange(Family.WRITE, key(from), key(to), isDiscarded);
+        reclaimer.addRange(ColumnFamily.WRITE, key(from), key(to), isDiscarded);
         reclaimer.run();
     }
 

@@ -71,7 +71,10 @@ class EngineFailureTest {
                 assertThatThrownBy(() ->
                                 engine.db()
                                         .compactRange(
-                                                engine.handle(Family.WRITE), null, null, options))
+                                                engine.handle(ColumnFamily.WRITE),
+                                                null,
+                                                null,
+                                                options))
                         .isInstanceOf(RocksDBException.class);
             }
             assertCorrupt(engine::health);
@@ -110,7 +113,7 @@ class EngineFailureTest {
                 EngineBatch batch = new EngineBatch();
                 batch.put(Family.WRITE, KEY, ByteSlice.wrap(new byte[bytes]));
                 engine.write(batch);
-                engine.db().flush(later, engine.handle(Family.WRITE));
+                engine.db().flush(later, engine.handle(ColumnFamily.WRITE));
             }
             Health paused = engine.health();
             long blocked = engine.db().getLongProperty("rocksdb.is-write-stopped");

@@ -50,7 +50,7 @@ class FileBoundariesTest {
     private static void storeCompacted(RocksEngine engine, String... keys) throws RocksDBException {
         ingest(engine, keys);
         ingest(engine, keys);
-        engine.db().compactRange(engine.handle(Family.WRITE));
+        engine.db().compactRange(engine.handle(ColumnFamily.WRITE));
     }
 
     private static void ingest(RocksEngine engine, String... keys) {

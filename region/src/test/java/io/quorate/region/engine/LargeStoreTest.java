@@ -146,7 +146,7 @@ class LargeStoreTest {
                     RocksEngine.open(directory.resolve("n" + id), 32 << 20, 100, new NodeId(id))) {
                 triggers.add(
                         engine.db()
-                                .getOptions(engine.handle(Family.WRITE))
+                                .getOptions(engine.handle(ColumnFamily.WRITE))
                                 .level0FileNumCompactionTrigger());
             }
         }
@@ -155,7 +155,11 @@ class LargeStoreTest {
 
     /// A file's properties name its compression by RocksDB's code for it.
     private static List<String> compressions(RocksEngine engine) throws RocksDBException {
-        return engine.db().getPropertiesOfAllTables(engine.handle(Family.WRITE)).values().stream()
+        return engine
+                .db()
+                .getPropertiesOfAllTables(engine.handle(ColumnFamily.WRITE))
+                .values()
+                .stream()
                 .map(table ->
                         table.getCompressionName()
                                 .replace("BuiltinV2;04;", "LZ4")

@@ -41,7 +41,7 @@ class SstLoadTest {
             assertThat(
                             engine.db()
                                     .getLongProperty(
-                                            engine.handle(Family.WRITE),
+                                            engine.handle(ColumnFamily.WRITE),
                                             "rocksdb.num-entries-active-mem-table"))
                     .isZero();
             assertLoaded(engine);

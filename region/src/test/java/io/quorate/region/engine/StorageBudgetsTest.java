@@ -24,6 +24,7 @@ import io.quorate.region.command.LoadCommand;
 import io.quorate.region.command.PrewriteCommand;
 import io.quorate.region.command.WriteCommand;
 import io.quorate.region.layout.Converted;
+import io.quorate.region.layout.KeyedWrites;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.HeldLocks;
@@ -39,7 +40,6 @@ import io.quorate.tso.api.Timestamp;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -157,9 +157,9 @@ class StorageBudgetsTest {
             try (EngineSnapshot before = table.engine.snapshot();
                     MvccReader leader = new MvccReader(before, KeyRange.ALL)) {
                 EngineBatch writes = table.evaluate(table.prewrite(puts, true), before).writes();
-                Map<ByteSlice, ByteSlice> replaced = leader.replacedBy(writes);
+                KeyedWrites keyed = new KeyedWrites(writes, leader.replacedBy(writes));
 
-                assertThat(table.count(_ -> table.engine.write(writes, replaced)).operations())
+                assertThat(table.count(_ -> table.engine.write(List.of(keyed))).operations())
                         .isZero();
             }
         }
@@ -297,7 +297,7 @@ class StorageBudgetsTest {
 
         Table(String name, boolean isConverted) {
             rocks = RocksEngine.open(directory.resolve(name), 64 << 20);
-            engine = isConverted ? Converted.over(rocks) : new VersionEngine(rocks);
+            engine = isConverted ? Converted.withGenerations(rocks) : new VersionEngine(rocks);
             changes = new ChangeIndex(engine, new RegionId(2), Timestamp.ZERO);
         }
 

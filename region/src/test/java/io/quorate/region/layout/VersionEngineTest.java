@@ -7,9 +7,11 @@ import io.quorate.region.api.BulkLoad;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
+import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine;
@@ -19,10 +21,12 @@ import io.quorate.region.format.ShortValue;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.format.WriteRecord.Kind;
+import io.quorate.region.mvcc.DecidedLocks;
 import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeScan;
 import io.quorate.region.mvcc.ReadView;
+import io.quorate.region.mvcc.SpanCheck;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
@@ -40,17 +44,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Compares the engine with one sorted map of all records, under writes, steps of the conversion, files, sweeps, copies and
-/// crashes.
+/// Compares the engine with one sorted map of all records, under writes, steps of the conversion, files, sweeps, generations,
+/// copies and crashes.
 @Scaled
 class VersionEngineTest {
     private static final int KEYS = 14;
 
     @Test
     void showsTheSameRecordsInEveryState() {
+        int seeds = 0;
+        int dropped = 0;
         for (int seed : Seeds.of(40, 3_000)) {
             Run run = new Run(seed);
-            for (int step = 0; step < 120; step++) {
+            for (int step = 0; step < 160; step++) {
                 try {
                     run.step();
                     run.check();
@@ -59,7 +65,86 @@ class VersionEngineTest {
                 }
             }
             run.checkNothingLeaks();
+            dropped += run.droppedGenerations;
+            seeds++;
         }
+        assertThat(dropped).as("generations that expired within the runs").isGreaterThan(seeds / 2);
+    }
+
+    /// A read at the commit timestamp would not need the deletion's generation.
+    @Test
+    void aValidationFindsADeletionInAClosedGeneration() {
+        Run run = new Run(1);
+        run.engine.convert(1);
+        List<Timestamp> after = new ArrayList<>();
+        for (Kind kind : List.of(Kind.PUT, Kind.DELETE, Kind.PUT)) {
+            run.engine.beginGeneration(Timestamp.ZERO);
+            WriteRecord record = run.add(key(5), kind, 0);
+            run.put(Family.WRITE, run.model.firstKey(), record.encode());
+            after.add(new Timestamp(run.time));
+        }
+        RegionRequest.Validate request =
+                new RegionRequest.Validate(
+                        null,
+                        List.of(KeyRange.ALL),
+                        after.get(0),
+                        after.get(0),
+                        after.get(1),
+                        List.of());
+
+        try (VersionSnapshot now = run.engine.snapshot()) {
+            assertThat(
+                            SpanCheck.run(
+                                            SkippingSnapshot.plain(now),
+                                            KeyRange.ALL,
+                                            request,
+                                            DecidedLocks.NONE)
+                                    .error())
+                    .isInstanceOf(KeyError.WriteConflict.class);
+        }
+    }
+
+    /// The piece of a large batch is written ahead, and a crash loses the rest.
+    @Test
+    void aCopyOfALiveVersionExpiresWithoutItsValue() {
+        Run run = new Run(1);
+        run.engine.convert(1);
+        WriteRecord put = run.add(key(5), Kind.PUT, 10_000);
+        ByteSlice at = run.model.firstKey();
+        run.put(Family.DEFAULT, VersionKey.encode(key(5), put.start()), put.shortValue());
+        run.put(Family.WRITE, at, Run.logged(put).encode());
+        EngineBatch copy = new EngineBatch();
+        copy.put(Family.WRITE, at, Run.logged(put).encode());
+        run.memory.write(copy);
+
+        run.engine.beginGeneration(new Timestamp(run.time));
+        run.checkNothingLeaks();
+    }
+
+    /// The leader has the value inside the version that its entry carries, and this store has not.
+    @Test
+    void aCarriedVersionLeaksNoValue() {
+        Run run = new Run(1);
+        run.engine.convert(1);
+        run.engine.beginGeneration(Timestamp.ZERO);
+        WriteRecord first = run.add(key(5), Kind.PUT, 300);
+        Timestamp commit = VersionKey.timestamp(run.model.firstKey());
+        try (BulkLoad load = run.engine.bulkLoad()) {
+            load.put(Family.DEFAULT, VersionKey.encode(key(5), first.start()), first.shortValue());
+            load.put(Family.WRITE, run.model.firstKey(), Run.logged(first).encode());
+            load.finish();
+        }
+        WriteRecord second = run.add(key(5), Kind.PUT, 0);
+        EngineBatch update = new EngineBatch();
+        update.put(Family.WRITE, run.model.firstKey(), second.encode());
+
+        run.engine.write(
+                List.of(
+                        new KeyedWrites(
+                                update, List.of(NewestSection.entry(commit, first.encode())))));
+
+        run.check();
+        run.checkNothingLeaks();
     }
 
     @Test
@@ -177,7 +262,9 @@ class VersionEngineTest {
         final List<Runnable> log = new ArrayList<>();
 
         MemoryStorage storage = new MemoryStorage();
+        MemoryEngine memory;
         VersionEngine engine;
+        int droppedGenerations;
         long time = 10;
         Timestamp safePoint = Timestamp.ZERO;
         boolean writesAfterSnapshot;
@@ -188,7 +275,7 @@ class VersionEngineTest {
         }
 
         void open() {
-            MemoryEngine memory = new MemoryEngine(storage);
+            memory = new MemoryEngine(storage);
             engine =
                     new VersionEngine(
                             (StorageEngine)
@@ -210,7 +297,7 @@ class VersionEngineTest {
         }
 
         void step() {
-            switch (random.nextInt(16)) {
+            switch (random.nextInt(18)) {
                 case 0, 1 -> {
                     writesAfterSnapshot = random.nextBoolean();
                     engine.convert(1 + random.nextInt(20));
@@ -228,8 +315,14 @@ class VersionEngineTest {
                             Timestamp.max(
                                     safePoint,
                                     new Timestamp(Math.max(0, time - 4L * random.nextInt(20))));
-                    sweep(random.nextInt(30));
+                    collect(random.nextInt(30));
                 }
+                case 9 -> {
+                    if (engine.closedGenerations().size() < 3) {
+                        engine.beginGeneration(new Timestamp(time - 1));
+                    }
+                }
+                case 10 -> collect(random.nextInt(30));
                 case 5, 6 -> ingest();
                 case 7 -> share();
                 case 8 -> {
@@ -283,9 +376,9 @@ class VersionEngineTest {
             apply(() -> engine.write(prewrite));
             try (VersionSnapshot now = engine.snapshot();
                     MvccReader leader = new MvccReader(now, KeyRange.ALL)) {
-                Map<ByteSlice, ByteSlice> replaced =
-                        random.nextBoolean() ? leader.replacedBy(commit) : Map.of();
-                apply(() -> engine.write(commit, replaced));
+                List<ByteSlice> replaced =
+                        random.nextBoolean() ? leader.replacedBy(commit) : List.of();
+                apply(() -> engine.write(List.of(new KeyedWrites(commit, replaced))));
             }
         }
 
@@ -358,6 +451,31 @@ class VersionEngineTest {
             }
         }
 
+        void collect(int pages) {
+            if (!engine.usesGenerations()) {
+                sweep(pages);
+                return;
+            }
+            List<Generation> closed = engine.closedGenerations();
+            if (closed.isEmpty() || !closed.getFirst().newest().isBefore(safePoint)) {
+                return;
+            }
+            // A part of the keys comes first, and a write may follow it.
+            ByteSlice middle = VersionKey.prefix(key(random.nextInt(KEYS)));
+            purge(new KeyRange(ByteSlice.EMPTY, middle));
+            if (pages > 5) {
+                writesAfterSnapshot = random.nextBoolean();
+                purge(new KeyRange(middle, null));
+                writesAfterSnapshot = false;
+                engine.dropOldestGeneration();
+                droppedGenerations++;
+            }
+        }
+
+        void purge(KeyRange versionKeys) {
+            assertThat(engine.purgePage(versionKeys).resumeAt()).isNull();
+        }
+
         void sweep(int pages) {
             ByteSlice from = ByteSlice.EMPTY;
             ByteSlice unjudged = null;
@@ -387,6 +505,9 @@ class VersionEngineTest {
                 open();
                 if (source.usesSections() && random.nextBoolean()) {
                     engine.convert(1);
+                    if (source.usesGenerations() || random.nextInt(4) == 0) {
+                        engine.beginGeneration(Timestamp.ZERO);
+                    }
                 }
                 try (BulkLoad load = engine.bulkLoad()) {
                     for (Family family : List.of(Family.DEFAULT, Family.WRITE)) {
@@ -504,6 +625,7 @@ class VersionEngineTest {
                     if (value != null) {
                         rows.add(new KeyValue(key, value));
                     }
+                    checkLastChange(reader, key, read);
                     List<ByteSlice> later = new ArrayList<>();
                     records.find(
                             key,
@@ -532,10 +654,34 @@ class VersionEngineTest {
                     .isEqualTo(reverse ? rows.reversed() : rows);
         }
 
+        /// A deletion counts too, unless it may have been collected.
+        void checkLastChange(MvccReader reader, ByteSlice key, Timestamp read) {
+            model
+                    .subMap(VersionKey.encode(key, read), VersionKey.encode(key, safePoint))
+                    .entrySet()
+                    .stream()
+                    .filter(version -> version.getValue().changesValue())
+                    .findFirst()
+                    .ifPresent(last ->
+                            assertThat(reader.lastChange(key, read))
+                                    .isEqualTo(VersionKey.timestamp(last.getKey())));
+        }
+
         void checkNothingLeaks() {
             engine.convert(1_000);
             safePoint = new Timestamp(time);
-            sweep(1_000);
+            if (engine.usesGenerations()) {
+                engine.beginGeneration(new Timestamp(time - 1));
+                while (!engine.closedGenerations().isEmpty()) {
+                    safePoint = new Timestamp(time + 1);
+                    purge(KeyRange.ALL);
+                    engine.dropOldestGeneration();
+                }
+                assertThat(memory.estimateBytes(Family.WRITE, Generation.KEY_SPACE, null)).isZero();
+            } else {
+                sweep(1_000);
+            }
+            safePoint = new Timestamp(time);
             check();
             try (VersionSnapshot snapshot = engine.snapshot();
                     Cursor history = snapshot.history(KeyRange.ALL)) {

@@ -21,6 +21,7 @@ import io.quorate.region.format.ShortValue;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.layout.Converted;
+import io.quorate.region.layout.KeyedWrites;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Seeds;
@@ -131,7 +132,7 @@ class CachedHeadsTest {
                 read(readers.isEmpty() ? readerAt(4) : readers.remove(), false);
                 command(reader());
             }
-            known.endWrite(() -> HeadUpdates.of(batch));
+            known.endWrite(() -> HeadUpdates.of(KeyedWrites.of(batch)));
             isWriting = false;
         }
 

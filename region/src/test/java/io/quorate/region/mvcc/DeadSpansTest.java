@@ -33,7 +33,6 @@ import io.quorate.tso.api.Timestamp;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -287,7 +286,7 @@ class DeadSpansTest {
 
         void end() {
             known.dead().endWrite();
-            known.endWrite(Map::of);
+            known.endWrite(List::of);
         }
 
         /// Returns how many records it looked at.

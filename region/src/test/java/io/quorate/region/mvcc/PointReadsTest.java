@@ -15,6 +15,7 @@ import io.quorate.region.cache.RowCache;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.layout.Converted;
+import io.quorate.region.layout.KeyedWrites;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,7 +93,7 @@ class PointReadsTest {
             }
             known.beginWrite(() -> keys);
             engine.write(batch);
-            known.endWrite(() -> HeadUpdates.of(batch));
+            known.endWrite(() -> HeadUpdates.of(KeyedWrites.of(batch)));
             written.set(number);
         }
         for (Thread each : readers) {

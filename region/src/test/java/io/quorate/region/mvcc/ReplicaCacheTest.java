@@ -30,7 +30,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -145,7 +144,7 @@ class ReplicaCacheTest {
             if (random.nextBoolean()) {
                 read();
             }
-            cache.endWrite(Map::of);
+            cache.endWrite(List::of);
             writing = List.of();
         }
 
@@ -179,7 +178,7 @@ class ReplicaCacheTest {
                 batch.delete(Family.LOCK, key);
             }
             engine.write(batch);
-            cache.endWrite(Map::of);
+            cache.endWrite(List::of);
         }
 
         /// Also at earlier times, and while something is written between the steps.

@@ -9,7 +9,7 @@ import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.tso.api.Timestamp;
 import java.lang.management.ManagementFactory;
-import java.util.Map;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,7 +22,7 @@ class RegionEntryTest {
         EngineBatch batch = new EngineBatch();
         batch.put(Family.LOCK, ByteSlice.utf8("key"), ByteSlice.utf8("lock"));
         ByteSlice bytes =
-                new RegionEntry.Write(new RegionEpoch(1, 1), new Timestamp(2), batch, Map.of())
+                new RegionEntry.Write(new RegionEpoch(1, 1), new Timestamp(2), batch, List.of())
                         .encode();
         assertThat((int) bytes.get(1)).isEqualTo(3);
         byte[] stored = bytes.toByteArray();
@@ -38,7 +38,7 @@ class RegionEntryTest {
             batch.delete(Family.LOCK, ByteSlice.utf8("key " + i));
         }
         RegionEntry entry =
-                new RegionEntry.Write(new RegionEpoch(1, 1), new Timestamp(2), batch, Map.of());
+                new RegionEntry.Write(new RegionEpoch(1, 1), new Timestamp(2), batch, List.of());
         ByteSlice bytes = entry.encode();
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();

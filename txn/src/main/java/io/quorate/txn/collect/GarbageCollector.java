@@ -5,6 +5,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Periodic;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient.SendResult;
@@ -167,7 +168,9 @@ public final class GarbageCollector implements GarbageCollection {
                 ALL,
                 rest -> {
                     Told region = askAt(rest.start());
-                    return isWorthIt(region, horizon) || deadKeys.intersects(region.range())
+                    return isCollectedAlong(region)
+                                    || isWorthIt(region, horizon)
+                                    || deadKeys.intersects(region.range())
                             ? collectAt(rest.start(), horizon, true)
                             : region;
                 });
@@ -241,7 +244,15 @@ public final class GarbageCollector implements GarbageCollection {
     /// a region for the versions of a few seconds.
     private boolean isWorthIt(Told region, Timestamp safePoint) {
         long since = safePoint.millis() - region.answer().collected().millis();
-        return region.garbage() > 0 && since >= config.keptMillis() / 2;
+        // The generations, which expire later than single versions, cost nothing to check.
+        int roundsPerWindow = ClusterFeature.HISTORY_GENERATIONS.isActive(env) ? 4 : 2;
+        return region.garbage() > 0 && since >= config.keptMillis() / roundsPerWindow;
+    }
+
+    /// Returns whether a region takes part in any round that happens. A store drops a generation
+    /// only when all its regions have passed it, so they keep in step.
+    private boolean isCollectedAlong(Told region) {
+        return region.garbage() > 0 && ClusterFeature.HISTORY_GENERATIONS.isActive(env);
     }
 
     /// Asks how much garbage there is, and changes nothing.

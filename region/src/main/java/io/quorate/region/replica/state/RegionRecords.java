@@ -54,13 +54,41 @@ public final class RegionRecords {
         }
     }
 
+    /// How far a region has been written and collected.
+    public record Progress(RegionDescriptor descriptor, Applied applied, Retention retention) {}
+
+    /// Reads the progress of all regions of a store, as of one moment.
+    public static List<Progress> readProgress(StorageEngine engine) {
+        List<Progress> regions = new ArrayList<>();
+        try (EngineSnapshot now = engine.snapshot()) {
+            for (RegionDescriptor region : readDescriptors(now)) {
+                ByteSlice applied = now.get(Family.STATE, key(APPLIED_PREFIX, region.id()));
+                regions.add(
+                        new Progress(
+                                region,
+                                decodeApplied(
+                                        Check.present(applied, "each region has an applied mark")),
+                                decodeRetention(
+                                        now.get(
+                                                Family.STATE,
+                                                key(RETENTION_PREFIX, region.id())))));
+            }
+        }
+        return regions;
+    }
+
     /// All regions of a store, in the order of their ids.
     public static List<RegionDescriptor> readDescriptors(StorageEngine engine) {
+        try (EngineSnapshot now = engine.snapshot()) {
+            return readDescriptors(now);
+        }
+    }
+
+    private static List<RegionDescriptor> readDescriptors(EngineSnapshot snapshot) {
         ByteSlice prefix = ByteSlice.of(DESCRIPTOR_PREFIX);
         List<RegionDescriptor> regions = new ArrayList<>();
-        try (EngineSnapshot snapshot = engine.snapshot();
-                EngineSnapshot.Cursor cursor =
-                        snapshot.cursor(Family.STATE, prefix, prefix.prefixEnd())) {
+        try (EngineSnapshot.Cursor cursor =
+                snapshot.cursor(Family.STATE, prefix, prefix.prefixEnd())) {
             for (cursor.seekToFirst(); cursor.valid(); cursor.next()) {
                 regions.add(decodeDescriptor(cursor.value()));
             }
@@ -194,7 +222,10 @@ public final class RegionRecords {
     }
 
     public static Retention retention(StorageEngine engine, RegionId region) {
-        ByteSlice bytes = engine.get(Family.STATE, key(RETENTION_PREFIX, region));
+        return decodeRetention(engine.get(Family.STATE, key(RETENTION_PREFIX, region)));
+    }
+
+    private static Retention decodeRetention(@Nullable ByteSlice bytes) {
         if (bytes == null) {
             return Retention.ALL;
         }

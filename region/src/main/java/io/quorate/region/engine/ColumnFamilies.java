@@ -1,0 +1,82 @@
+package io.quorate.region.engine;
+
+import io.quorate.common.check.Check;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/// The open column families of one database. For any thread.
+final class ColumnFamilies implements AutoCloseable {
+    private final RocksDB db;
+    private final EngineDirectory home;
+    private final ColumnFamilyDescriptor history;
+    private final Function<ColumnFamilyHandle, Open> opener;
+    private final ReentrantLock creating = new ReentrantLock();
+
+    /// In the order of [ColumnFamily], of which the last may be missing.
+    private volatile List<Open> open;
+
+    /// A column family, and what the engine keeps for it.
+    record Open(ColumnFamilyHandle handle, int id, RangeSizes sizes, SmallFileMerger merger) {}
+
+    /// @param handles in the order of [ColumnFamily]
+    /// @param history describes the column family that may be missing
+    ColumnFamilies(
+            RocksDB db,
+            EngineDirectory home,
+            List<ColumnFamilyHandle> handles,
+            ColumnFamilyDescriptor history,
+            Function<ColumnFamilyHandle, Open> opener) {
+        this.db = db;
+        this.home = home;
+        this.history = history;
+        this.opener = opener;
+        open = handles.stream().map(opener).toList();
+    }
+
+    boolean has(ColumnFamily family) {
+        return family.ordinal() < open.size();
+    }
+
+    /// Returns a column family. Until the history exists, WRITE answers for it: it has no such keys.
+    Open get(ColumnFamily family) {
+        return open.get((has(family) ? family : ColumnFamily.WRITE).ordinal());
+    }
+
+    List<Open> all() {
+        return open;
+    }
+
+    List<ColumnFamilyHandle> handles() {
+        return open.stream().map(Open::handle).toList();
+    }
+
+    /// Creates a column family before its first write, unless it exists.
+    void create(ColumnFamily family) throws RocksDBException {
+        if (has(family)) {
+            return;
+        }
+        Check.that(family == ColumnFamily.HISTORY, "the others are created with the database");
+        creating.lock();
+        try {
+            if (!has(family)) {
+                home.raiseFormat();
+                List<Open> more = new ArrayList<>(open);
+                more.add(opener.apply(db.createColumnFamily(history)));
+                open = List.copyOf(more);
+            }
+        } finally {
+            creating.unlock();
+        }
+    }
+
+    @Override
+    public void close() {
+        open.forEach(family -> family.handle().close());
+    }
+}

@@ -1,0 +1,67 @@
+package io.quorate.region.expiry;
+
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.layout.Generation;
+import io.quorate.region.replica.state.RegionRecords;
+import io.quorate.tso.api.Timestamp;
+import java.util.List;
+
+/// How far the regions of a store have been written and collected, in one snapshot of its engine.
+/// It decides when generations begin and expire.
+record StoreProgress(List<RegionRecords.Progress> regions) {
+    /// An old read seeks in each generation.
+    static final int GENERATIONS_MAX = 4;
+
+    /// A generation is closed once it spans this part of the history that is kept.
+    private static final double SPAN_SHARE = 0.4;
+
+    /// Returns the greatest timestamp of a record in any region.
+    Timestamp newest() {
+        return regions.stream()
+                .map(region -> region.applied().newest())
+                .reduce(Timestamp.ZERO, Timestamp::max);
+    }
+
+    List<KeyRange> ranges() {
+        return regions.stream().map(region -> region.descriptor().range()).toList();
+    }
+
+    /// Returns whether the open generation should be closed, if it has any record.
+    boolean wantsNewGeneration(List<Generation> closed) {
+        long newestMillis = newest().millis();
+        long openedMillis = closed.isEmpty() ? 0 : closed.getLast().newest().millis();
+        return closed.size() + 1 < GENERATIONS_MAX
+                && newestMillis - openedMillis
+                        >= SPAN_SHARE * (newestMillis - collected().millis());
+    }
+
+    /// Returns whether no read or command of any region needs a generation.
+    boolean hasExpired(Generation closed) {
+        return regions.stream()
+                .allMatch(region ->
+                        region.retention().collected().isAfter(closed.newest())
+                                || hasOnlyGarbage(region));
+    }
+
+    /// Returns whether a region has had no record since it was last collected. It is not collected
+    /// again then.
+    private static boolean hasOnlyGarbage(RegionRecords.Progress region) {
+        // The rollback record of a transaction that started at the safe point still refuses its
+        // prewrites.
+        return region.applied().unswept() == 0
+                && !(region.applied().newest().equals(region.retention().safePoint())
+                        && region.applied().newest().isAfter(Timestamp.ZERO));
+    }
+
+    /// Returns whether the cluster has collected a generation. It [expires][#hasExpired] when the
+    /// last replica of this store has learned that.
+    boolean isDue(Generation closed) {
+        return collected().isAfter(closed.newest());
+    }
+
+    private Timestamp collected() {
+        return regions.stream()
+                .map(region -> region.retention().collected())
+                .reduce(Timestamp.ZERO, Timestamp::max);
+    }
+}
