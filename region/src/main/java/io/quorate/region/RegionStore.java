@@ -174,7 +174,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         ReplicaMetrics.of(env.metrics()),
                         new OverdueNotices(),
                         new AtomicLong());
-        expiry = new HistoryExpiry(context, this::invalidateSizes);
+        expiry = new HistoryExpiry(context, this::shrank);
         env.metrics()
                 .gauge(
                         "quorate_region_sweep_lag_seconds",
@@ -609,11 +609,11 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         expiry.collected();
     }
 
-    private void invalidateSizes(KeyRange keys) {
+    private void shrank(KeyRange keys, long bytes) {
         for (RegionId region : context.data().ranges().in(keys)) {
             RegionReplica replica = replicas.get(region);
             if (replica != null) {
-                replica.size().invalidate();
+                replica.size().shrank(bytes);
             }
         }
     }

@@ -19,12 +19,16 @@ final class GenerationPurge {
     /// The version keys that are left of each region.
     private final Deque<KeyRange> remaining = new ArrayDeque<>();
 
-    private final List<KeyRange> purged = new ArrayList<>();
+    private final List<Purged> purged = new ArrayList<>();
 
     // Of the current region's pages so far.
     private @Nullable KeyRange keys;
+    private long bytes;
     private long rowBytes;
     private long valueBytes;
+
+    /// The user keys of a region that have records in the generation, and the size of those.
+    record Purged(KeyRange keys, long bytes) {}
 
     /// @param regions the user keys of the store's regions. Later splits and merges do not matter
     GenerationPurge(VersionEngine engine, List<KeyRange> regions) {
@@ -36,8 +40,7 @@ final class GenerationPurge {
         return remaining.isEmpty();
     }
 
-    /// Returns the ranges of user keys in which the pass has found records.
-    List<KeyRange> purged() {
+    List<Purged> purged() {
         return purged;
     }
 
@@ -49,6 +52,7 @@ final class GenerationPurge {
         if (ofPage != null) {
             keys = keys == null ? ofPage : new KeyRange(keys.start(), ofPage.end());
         }
+        bytes += page.bytes();
         rowBytes += page.rowBytes();
         valueBytes += page.valueBytes();
         if (page.resumeAt() != null) {
@@ -65,8 +69,9 @@ final class GenerationPurge {
         if (valueBytes > 0 && values.end() != null) {
             engine.markGarbage(Family.DEFAULT, values.start(), values.end(), valueBytes);
         }
-        purged.add(found);
+        purged.add(new Purged(found, bytes));
         keys = null;
+        bytes = 0;
         rowBytes = 0;
         valueBytes = 0;
     }

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Begins the generations of a store's history, and deletes those that have expired, on one thread.
@@ -38,7 +38,7 @@ public final class HistoryExpiry {
     private final Env env;
     private final StoreData store;
     private final VersionEngine engine;
-    private final Consumer<KeyRange> shrunk;
+    private final ObjLongConsumer<KeyRange> shrunk;
     private final Mailbox<Boolean> notices = new Mailbox<>();
     private volatile Tasks.@Nullable Task task;
     private volatile boolean isStopped;
@@ -50,8 +50,8 @@ public final class HistoryExpiry {
     private boolean needsReview = true;
     private @Nullable GenerationPurge purge;
 
-    /// @param shrunk is told the ranges of user keys that have lost versions
-    public HistoryExpiry(ReplicaContext context, Consumer<KeyRange> shrunk) {
+    /// @param shrunk is told the ranges of user keys that have lost versions, and their bytes
+    public HistoryExpiry(ReplicaContext context, ObjLongConsumer<KeyRange> shrunk) {
         this.context = context;
         this.shrunk = shrunk;
         env = context.env();
@@ -173,6 +173,6 @@ public final class HistoryExpiry {
         engine.dropOldestGeneration();
         context.written().add(DELETE_BYTES);
         dueSinceNanos = dueSinceNanos.stream().skip(1).toList();
-        current.purged().forEach(shrunk);
+        current.purged().forEach(region -> shrunk.accept(region.keys(), region.bytes()));
     }
 }

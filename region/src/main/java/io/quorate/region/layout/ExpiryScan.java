@@ -73,7 +73,9 @@ final class ExpiryScan {
                                 VersionKey.userKey(first), VersionKey.userKey(last).successor());
         ByteSlice resumeAt = history.valid() ? history.key() : null;
         return new Found(
-                new ExpiredPage(records, keys, rowBytes, valueBytes, resumeAt), markers(), garbage);
+                new ExpiredPage(records, keys, readBytes, rowBytes, valueBytes, resumeAt),
+                markers(),
+                garbage);
     }
 
     private boolean isFull() {
@@ -84,7 +86,7 @@ final class ExpiryScan {
 
     private void examine(ByteSlice versionKey, ByteSlice record) {
         records++;
-        readBytes += record.length();
+        readBytes += (long) versionKey.length() + record.length();
         if (WriteRecord.isDeletion(record)) {
             deletions.add(versionKey);
         } else if (WriteRecord.isPut(record)) {
