@@ -191,12 +191,28 @@ public final class RegionReplica {
             return false;
         }
         Deadline deadline = Deadline.in(context.env(), timeoutNanos);
-        if (step instanceof MergeStep.Freeze) {
-            open.writes.storeLocks(deadline);
+        if (step instanceof MergeStep.Freeze && !storeEveryLock(open, term, deadline)) {
+            return false;
         }
         ByteSlice entry = new RegionEntry.Merge(madeFor, step).encode();
         return open.group.propose(term.number(), entry).await(context.env(), deadline.leftNanos())
                 instanceof ProposeResult.Applied;
+    }
+
+    /// Has the log keep all row locks, and returns whether none is left in memory.
+    ///
+    /// 1. A command finds that the leader takes locks in memory.
+    /// 2. The leader stops taking them, and stores those that it has.
+    /// 3. The command adds its lock.
+    ///
+    /// So the locks are stored once more when the commands that were under way have ended.
+    private boolean storeEveryLock(Opened open, Leadership.Term term, Deadline deadline) {
+        open.writes.storeLocks(deadline);
+        if (!latches.awaitHolders(context.env(), deadline.leftNanos())) {
+            return false;
+        }
+        open.writes.storeLocks(deadline);
+        return term.held().in(machine.descriptor().range(), _ -> true).isEmpty();
     }
 
     /// Hands the data to `receiver` when the [checksum entry][#logChecksum] with that id is applied. It must not block.

@@ -215,7 +215,7 @@ final class WritePipeline {
         endingVersion = region.epoch().version();
         term.held().shutFor(Slack.stretch(context.env(), SHUT_NANOS));
         RegionHeader header = new RegionHeader(region.id(), region.epoch());
-        List<LockInfo> rest = term.held().in(KeyRange.ALL, _ -> true);
+        List<LockInfo> rest = term.held().in(region.range(), _ -> true);
         while (!rest.isEmpty()) {
             List<ByteSlice> keys =
                     LockPage.of(rest, LOCKS_PER_ENTRY).locks().stream().map(LockInfo::key).toList();

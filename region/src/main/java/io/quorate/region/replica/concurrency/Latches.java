@@ -84,6 +84,22 @@ public final class Latches {
         return holding;
     }
 
+    /// Waits until the commands that hold latches now have released them. Returns false if that took longer than `timeoutNanos`.
+    public boolean awaitHolders(Env env, long timeoutNanos) {
+        Holding behindAll;
+        lock.lock();
+        try {
+            behindAll = enqueue(List.copyOf(holders.keySet()));
+        } finally {
+            lock.unlock();
+        }
+        if (await(env, behindAll, timeoutNanos) == null) {
+            return false;
+        }
+        behindAll.release();
+        return true;
+    }
+
     /// A place at the head of one key's queue, to be awaited or released. It waits for no other key, so it closes no
     /// circle.
     Holding reserve(ByteSlice key) {
