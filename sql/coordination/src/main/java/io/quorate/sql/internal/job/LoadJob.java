@@ -20,7 +20,7 @@ public final class LoadJob {
     private static final long REGION_CHECK_BYTES = 32 << 20;
 
     /// A quieter region stays whole, because commits within one region are cheaper.
-    private static final long BUSY_PER_SECOND_MIN = 50;
+    public static final long BUSY_PER_SECOND_MIN = 50;
 
     private final Jobs jobs;
     private final RegionClient regions;

@@ -122,6 +122,7 @@ final class Build {
                         sizes,
                         new BuildProgress(job, regions.size()),
                         nodes);
+        boolean isTargetBusy = LoadPhase.isTargetBusy(build);
         ByteSlice next;
         do {
             Timestamp snapshot = reader.statement().readTimestamp();
@@ -134,7 +135,7 @@ final class Build {
                 return;
             }
             isRepeatable = isConcurrent;
-            new LoadPhase(build, scans, snapshot, start).run();
+            new LoadPhase(build, scans, snapshot, start).run(isTargetBusy);
         } while (advanceTo(next));
     }
 

@@ -8,9 +8,11 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.internal.job.JobStatus;
+import io.quorate.sql.internal.job.LoadJob;
 import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
@@ -21,13 +23,18 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The second half of a round: cuts each index into key ranges by the samples of its runs, splits regions there, and has
 /// their leaders load them.
 final class LoadPhase {
+    private static final Logger log = LoggerFactory.getLogger(LoadPhase.class);
+
     /// After so many losses in a row the coordinator's node runs the tasks, since the others may not reach each other.
     private static final int REMOTE_LOSSES_MAX = 3;
 
@@ -55,15 +62,39 @@ final class LoadPhase {
         target = build.mapping().target();
     }
 
-    void run() {
-        build.progress().add(BuildProgress.LOADING, 0);
-        // The rows come first: the error for a duplicate entry reads its row.
-        List<IndexDescriptor> indexes =
-                IndexRecords.withRecords(target.table(), target.table().secondary());
-        if (build.mapping().isRewrite()) {
-            indexes.addFirst(target.table().primary());
+    /// Whether the region that gets a build's first index is busy, so that its commits would wait for the pages in its log.
+    /// Ask before the scans, whose requests would count.
+    static boolean isTargetBusy(BuildJob build) {
+        List<IndexDescriptor> indexes = indexesOf(build.mapping());
+        if (indexes.isEmpty()) {
+            return false;
         }
-        List<List<KeyRange>> ranges = indexes.stream().map(this::split).toList();
+        ByteSlice key = Keys.ofIndex(build.mapping().target().table(), indexes.getFirst()).start();
+        return build.node()
+                        .regions()
+                        .describe(new KeyRange(key, key.successor()))
+                        .getFirst()
+                        .requestsPerSecond()
+                >= LoadJob.BUSY_PER_SECOND_MIN;
+    }
+
+    /// Lists the indexes to load. The rows come first: the error for a duplicate entry reads its row.
+    private static List<IndexDescriptor> indexesOf(RowMapping mapping) {
+        TableDescriptor table = mapping.target().table();
+        List<IndexDescriptor> indexes = IndexRecords.withRecords(table, table.secondary());
+        if (mapping.isRewrite()) {
+            indexes.addFirst(table.primary());
+        }
+        return indexes;
+    }
+
+    /// @param wasTargetBusy the earlier result of [#isTargetBusy]
+    void run(boolean wasTargetBusy) {
+        build.progress().add(BuildProgress.LOADING, 0);
+        List<IndexDescriptor> indexes = indexesOf(build.mapping());
+        boolean staysInRegion = !wasTargetBusy && fitsItsRegion(indexes);
+        List<List<KeyRange>> ranges =
+                indexes.stream().map(index -> split(index, staysInRegion)).toList();
         regionsPerRange =
                 (double) scans.regions() / Math.max(1, ranges.stream().mapToInt(List::size).sum());
         for (int i = 0; i < indexes.size(); i++) {
@@ -71,8 +102,60 @@ final class LoadPhase {
         }
     }
 
+    /// Whether the indexes go to one region, which then has no more than a new one gets. Storage that a rewrite
+    /// replaces does not count, since it is deleted after the history window.
+    private boolean fitsItsRegion(List<IndexDescriptor> indexes) {
+        List<KeyRange> keys =
+                indexes.stream().map(index -> Keys.ofIndex(target.table(), index)).toList();
+        long bytes = keys.stream().mapToLong(each -> bytesOf(scans.runsIn(each))).sum();
+        if (!isWorthSplitting(bytes) || bytes > build.sizes().regionBytes()) {
+            return false;
+        }
+        try {
+            KeyRange region = build.locate(keys.getFirst().start());
+            if (!keys.stream().allMatch(each -> region.intersect(each).equals(each))) {
+                return false;
+            }
+            return bytes + storedBytes(region) - replacedBytesIn(region)
+                    <= build.sizes().regionBytes();
+        } catch (QuorateException error) {
+            Cancellation.check();
+            log.info(
+                    "a build is split ahead, since its region is not measured why={}",
+                    error.message());
+            return false;
+        }
+    }
+
+    private long replacedBytesIn(KeyRange region) {
+        if (!build.mapping().isRewrite()) {
+            return 0;
+        }
+        return Keys.ofTable(build.mapping().source().table()).stream()
+                .map(region::intersect)
+                .filter(part -> !part.isEmpty())
+                .mapToLong(this::storedBytes)
+                .sum();
+    }
+
+    /// Estimates the size of a range. A region that does not answer counts as empty, and splits by size if it must.
+    private long storedBytes(KeyRange range) {
+        return build.node().regions().describe(range).stream()
+                .mapToLong(status -> Objects.requireNonNullElse(status.bytes(), 0L))
+                .sum();
+    }
+
+    private long bytesOf(List<ScanTask.Run> runs) {
+        return runs.stream().mapToLong(run -> run.samples().size()).sum()
+                * build.sizes().sampleBytes();
+    }
+
+    private boolean isWorthSplitting(long bytes) {
+        return bytes >= build.sizes().regionBytes() / 4;
+    }
+
     /// Splits regions for an index, and returns the ranges of its tasks, one from each region in turn.
-    private List<KeyRange> split(IndexDescriptor index) {
+    private List<KeyRange> split(IndexDescriptor index, boolean staysInRegion) {
         KeyRange whole = Keys.ofIndex(target.table(), index);
         List<ScanTask.Run> runs = scans.runsIn(whole);
         if (runs.isEmpty()) {
@@ -80,7 +163,7 @@ final class LoadPhase {
         }
         List<ByteSlice> samples =
                 runs.stream().flatMap(run -> run.samples().stream()).sorted().toList();
-        long bytes = (long) samples.size() * build.sizes().sampleBytes();
+        long bytes = bytesOf(runs);
         int regions = (int) Math.max(1, Math.ceilDiv(bytes, build.sizes().regionBytes()));
         int loads = build.sizes().loadsFor(bytes / regions, runs.size());
         List<ByteSlice> bounds = new ArrayList<>();
@@ -91,7 +174,7 @@ final class LoadPhase {
         }
         bounds.add(Check.present(whole.end(), "an index has an end"));
         // Also at the first key: a region that the load overfilled would be scanned for its split.
-        for (int i = 0; i < count && bytes >= build.sizes().regionBytes() / 4; i += loads) {
+        for (int i = 0; i < count && !staysInRegion && isWorthSplitting(bytes); i += loads) {
             Cancellation.check();
             build.node().loader().splitAhead(bounds.get(i));
         }
