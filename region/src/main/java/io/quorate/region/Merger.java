@@ -6,7 +6,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
-import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.internal.RegionPlacement;
@@ -16,6 +15,7 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionStatus;
 import io.quorate.region.merge.Neighbour;
 import io.quorate.region.replica.RegionReplica;
+import io.quorate.region.replica.ReplicaContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,11 +26,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides which of the regions that a store leads take over their right neighbours. One thread runs the rounds.
+/// Decides which of the regions that a store leads take over their right neighbours: small idle ones, and
+/// [busy ones that commit together][BusyPairs]. One thread runs the rounds.
 final class Merger {
     private static final Logger log = LoggerFactory.getLogger(Merger.class);
     private static final int CHECKS_PER_ROUND = 64;
@@ -44,15 +46,15 @@ final class Merger {
 
     private static final int RETRY_ROUNDS_MAX = 3;
 
-    /// Sizes as shares of the size at which a region splits.
+    /// A region is small below this share of the size at which it splits.
     private static final double SMALL_SHARE = 0.2;
-
-    private static final double MERGED_SHARE_MAX = 0.75;
 
     private final Env env;
     private final Map<RegionId, RegionReplica> replicas;
     private final RegionLeaders leaders;
     private final Merges merges;
+    private final BusyPairs busyPairs;
+    private final LongAdder busyMerges;
     private final SplitConfig config;
     private final GroupFeed.Reader changes;
     private final RegionPlacement placement;
@@ -74,16 +76,17 @@ final class Merger {
 
     /// @param replicas a live view
     Merger(
-            Env env,
-            RaftStore groups,
+            ReplicaContext context,
             Map<RegionId, RegionReplica> replicas,
             RegionLeaders leaders,
             Merges merges,
             SplitConfig config) {
-        this.env = env;
+        env = context.env();
         this.replicas = replicas;
-        changes = groups.changes().reader();
-        placement = groups.regionPlacement();
+        changes = context.groups().changes().reader();
+        placement = context.groups().regionPlacement();
+        busyPairs = new BusyPairs(context, replicas, config);
+        busyMerges = env.metrics().counter("quorate_region_busy_merges_total");
         this.leaders = leaders;
         this.merges = merges;
         this.config = config;
@@ -113,15 +116,13 @@ final class Merger {
         permitted.clear();
         for (RegionId id : List.copyOf(permits.keySet())) {
             permitted.put(id, permits.remove(id));
-            RegionReplica replica = replicas.get(id);
-            if (replica != null && turns.containsKey(id)) {
-                postpone(replica.descriptor(), 0);
-            }
+            checkNow(id);
         }
-        long beganNanos = env.clock().nanos();
         Set<RegionId> taken = new HashSet<>();
         List<Tasks.Task> running = new ArrayList<>();
         try {
+            busyPairs.round(policy).forEach(this::checkNow);
+            long beganNanos = env.clock().nanos();
             for (RegionReplica replica : due(beganNanos)) {
                 if (running.size() == MERGES_PER_ROUND
                         || env.clock().nanos() - beganNanos > CHECKING_NANOS) {
@@ -152,7 +153,8 @@ final class Merger {
         }
     }
 
-    /// The idle regions whose turn it is, longest waiting first. The others are postponed until they can be idle.
+    /// The regions whose turn it is and that are idle or in a busy pair, longest waiting first. The others are postponed until
+    /// they can be idle.
     private List<RegionReplica> due(long nowNanos) {
         List<RegionReplica> due = new ArrayList<>();
         for (Turn turn : queue) {
@@ -164,7 +166,8 @@ final class Merger {
                 continue;
             }
             long idleNanos = idleNanos(replica);
-            if (idleNanos >= config.mergeIdleNanos()) {
+            if (idleNanos >= config.mergeIdleNanos()
+                    || (idleNanos >= 0 && busyPairs.isTarget(turn.region()))) {
                 due.add(replica);
             } else {
                 replica.seekPartner(null);
@@ -203,7 +206,9 @@ final class Merger {
         if (!source.range().start().equals(boundary) || taken.contains(source.id())) {
             return null;
         }
-        if (!qualifies(replica, answer.get(), policy)) {
+        boolean isBusyPair = busyPairs.contains(target, source);
+        if (!policy.allows(target.range(), source.range(), answer.get().isManual())
+                || !(isBusyPair || areIdleAndSmall(replica, answer.get()))) {
             replica.seekPartner(null);
             checkLater(target);
             return null;
@@ -222,28 +227,27 @@ final class Merger {
             Merges.Outcome outcome = merges.merge(replica, target, source, leader);
             replica.seekPartner(null);
             switch (outcome) {
-                case MERGED -> postpone(target, 0);
+                case MERGED -> {
+                    busyMerges.add(isBusyPair ? 1 : 0);
+                    postpone(target, 0);
+                }
                 case NOT_READY -> checkLater(target);
                 case ABORTED -> checkSoon(target);
             }
         };
     }
 
-    private boolean qualifies(RegionReplica target, Neighbour source, MergePolicy policy) {
+    private boolean areIdleAndSmall(RegionReplica target, Neighbour source) {
         // A partner may have been moved to a new replica, which has not seen it idle for long.
         long idleNanosMin =
                 source.region().id().equals(target.partner()) ? 1 : config.mergeIdleNanos();
-        if (source.idleNanos() < idleNanosMin
-                || !policy.allows(
-                        target.descriptor().range(), source.region().range(), source.isManual())) {
+        if (idleNanos(target) < config.mergeIdleNanos() || source.idleNanos() < idleNanosMin) {
             return false;
         }
         long bytes = bytesOf(target);
         long smaller = Math.min(bytes, source.bytes());
         return smaller == 0
-                || (smaller < smallBytes()
-                        && bytes + source.bytes()
-                                <= (long) (MERGED_SHARE_MAX * (double) config.regionBytesMax()));
+                || (smaller < smallBytes() && bytes + source.bytes() <= config.mergedBytesMax());
     }
 
     /// Negative unless the region is led here, has been measured and is in no merge.
@@ -259,6 +263,13 @@ final class Merger {
 
     private long smallBytes() {
         return Math.max(1, (long) (SMALL_SHARE * (double) config.regionBytesMax()));
+    }
+
+    private void checkNow(RegionId id) {
+        RegionReplica replica = replicas.get(id);
+        if (replica != null && turns.containsKey(id)) {
+            postpone(replica.descriptor(), 0);
+        }
     }
 
     /// After a random pause, so that neighbours on different stores do not keep aborting each other's merges.

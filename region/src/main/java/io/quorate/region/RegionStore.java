@@ -299,7 +299,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     /// A store takes part in the merges of others, and ends those that it inherits, even if it starts none.
     private StoreRegions serveMerges(SplitConfig config, Splitter splitter, RegionLeaders leaders) {
         Merges merges = new Merges(context, replicas, leaders);
-        Merger merger = new Merger(env, groups, replicas, leaders, merges, config);
+        Merger merger = new Merger(context, replicas, leaders, merges, config);
         StoreRegions regions = new StoreRegions(replicas, splitter, merger, config);
         groups.regionPlacement().attach(regions);
         env.network().serve(Neighbour.SERVICE, (_, region) -> merger.describe(region));
@@ -340,7 +340,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         systemKeys = keys;
     }
 
-    /// From now on the regions that are led here take over small idle neighbours. Once, after [#manage].
+    /// From now on the regions that are led here take over neighbours that are small and idle, or that commit together with
+    /// them. Once, after [#manage].
     public void startMerging(MergePolicy policy) {
         StoreRegions parts = Check.present(placed, "a store is managed before it merges");
         if (parts.config().mergeIdleNanos() > 0) {

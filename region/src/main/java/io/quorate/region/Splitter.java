@@ -197,6 +197,7 @@ final class Splitter {
                                 management.split().regionBytesMax(),
                                 keyGroups);
         if (!keys.isEmpty()) {
+            replica.load().peakSize().note(management.split().regionBytesMax());
             split(region, keys, "size");
         }
         return !keys.isEmpty();

@@ -294,6 +294,11 @@ public final class PlacementLoop {
         stats = count();
         heartbeats.round(isInPreferredZone(map));
         Roster roster = heartbeats.roster();
+        Usage here = stats.usage();
+        regions.report(
+                new RegionPlacement.Leading(
+                        here != null && here.isShort() && roster.hasProcessorsBeside(here),
+                        Set.copyOf(pins.own())));
         Fault handicap = stats.leaders() == 0 ? null : roster.sightOf(env.node()).handicap();
         evacuationRounds = handicap == null ? 0 : evacuationRounds + 1;
         if (store.isDiskFull()) {

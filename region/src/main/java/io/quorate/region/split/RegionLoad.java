@@ -43,6 +43,8 @@ public final class RegionLoad {
     private final AtomicInteger ledRounds = new AtomicInteger();
     private final LongAdder requests = new LongAdder();
     private final BlockingQueue<Span> sampling = new LinkedBlockingQueue<>(SAMPLES_PER_ROUND);
+    private final CommitSample commits = new CommitSample();
+    private final PeakSize peakSize;
     private volatile long perSecond;
 
     /// Whether it was split or busy in the last round.
@@ -72,11 +74,15 @@ public final class RegionLoad {
 
     public RegionLoad(Clock clock) {
         this.clock = clock;
+        peakSize = new PeakSize(clock);
         idleSinceNanos = clock.nanos();
     }
 
     public void count(RegionRequest request) {
         requests.increment();
+        if (request instanceof RegionRequest.Prewrite prewrite) {
+            commits.add(prewrite.start());
+        }
         if (sampling.remainingCapacity() > 0) {
             Span span = spanOf(request);
             if (span != null) {
@@ -87,6 +93,14 @@ public final class RegionLoad {
 
     public long perSecond() {
         return perSecond;
+    }
+
+    public CommitSample commits() {
+        return commits;
+    }
+
+    public PeakSize peakSize() {
+        return peakSize;
     }
 
     /// The first keys of some requests of the last ten rounds, oldest first. For any thread.
@@ -207,7 +221,12 @@ public final class RegionLoad {
         List<Span> commits = spans.stream().filter(Span::commits).toList();
         long crossing =
                 commits.stream().filter(span -> !span.isBelow(key) && !span.isFrom(key)).count();
-        return crossing * CROSSING_SHARE <= commits.size();
+        return isFewCrossing(crossing, commits.size());
+    }
+
+    /// Whether few enough of some commits have keys on both sides of a boundary.
+    static boolean isFewCrossing(long crossing, long commits) {
+        return crossing * CROSSING_SHARE <= commits;
     }
 
     /// A scan counts where it starts: its range does not say how far it gets.

@@ -41,7 +41,7 @@ final class StorageOptions {
             names = "--region-merge-after",
             paramLabel = "TIME",
             description =
-                    "small neighbours merge when idle for so long, such as 30s or 2h; off for never (default: 10min)")
+                    "small neighbours merge when idle for so long, such as 30s or 2h; off for no merges, also of busy ones (default: 10min)")
     private @Nullable String mergeAfter;
 
     @Option(

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The members of the cluster as one of them sees them at one moment.
@@ -100,14 +101,19 @@ public record Roster(SortedMap<NodeId, Sight> nodes) {
 
     /// Whether a node on other processors could take leaders.
     public boolean hasCapacityBeside(Usage busy) {
+        return usagesBeside(busy).anyMatch(usage -> usage.recent() < Usage.RELIEVED);
+    }
+
+    /// Whether a node that may lead runs on other processors than the one with this usage.
+    public boolean hasProcessorsBeside(Usage own) {
+        return usagesBeside(own).findAny().isPresent();
+    }
+
+    private Stream<Usage> usagesBeside(Usage own) {
         return nodes.values().stream()
-                .anyMatch(node -> {
-                    Usage usage = node.stats().usage();
-                    return mayLead(node)
-                            && usage != null
-                            && !usage.sharesProcessorsWith(busy)
-                            && usage.recent() < Usage.RELIEVED;
-                });
+                .filter(this::mayLead)
+                .flatMap(node -> Stream.ofNullable(node.stats().usage()))
+                .filter(usage -> !usage.sharesProcessorsWith(own));
     }
 
     /// False if the live voters with room are no majority, and another live one has none.

@@ -2,17 +2,20 @@ package io.quorate.tests.sim.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.sim.FaultKind;
 import io.quorate.sim.FaultPlan;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
+import io.quorate.tests.sim.BusyMerges;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.LeaderMover;
 import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.ReferencePrefixes;
 import io.quorate.tests.sim.ReferenceSeeds;
+import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
 import io.quorate.tests.sim.slices.MovingSlices;
@@ -27,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One run of a bank on a cluster of three nodes, under faults drawn from the seed: clients on every
 /// node move money, count it and use registers, and die with their node. In one run of four the keys are a co-location group with
-/// [moving slices][MovingSlices]. In two runs of five, each account and register is a reference table.
+/// [moving slices][MovingSlices]. In two runs of five, each account and register is a reference table. In one of six,
+/// [busy regions merge][BusyMerges] and are split again.
 final class BankRun implements AutoCloseable {
     private static final Duration OPENING_MAX = Duration.ofSeconds(30);
     private static final Duration FAULTS_LAST = Duration.ofSeconds(6);
@@ -54,6 +58,7 @@ final class BankRun implements AutoCloseable {
     private final SimWorld world;
     private final LostNotices lostNotices;
     private final boolean hasSlices;
+    private final boolean hasBusyMerges;
     private final FaultPlan plan;
     private final Cluster cluster;
     private final BankBook book = new BankBook();
@@ -62,6 +67,7 @@ final class BankRun implements AutoCloseable {
     private final long thinkNanosMax;
     private @Nullable DiskLoser loser;
     private int lives;
+    private long busyMergesInFaults;
     private boolean open;
 
     /// What came of a run.
@@ -72,6 +78,7 @@ final class BankRun implements AutoCloseable {
             int audits,
             long swept,
             long splits,
+            long busyMergesInFaults,
             long copyReads,
             SliceChanges slices,
             int lostNotices) {}
@@ -111,10 +118,9 @@ final class BankRun implements AutoCloseable {
         world = new SimWorld(seed);
         lostNotices = LostNotices.bySeed(world);
         SimRandom random = world.random("run");
-        hasSlices =
-                given == null
-                        && switches.equals(Cluster.Switches.NONE)
-                        && MovingSlices.isChosen(seed, 4);
+        boolean isPlain = given == null && switches.equals(Cluster.Switches.NONE);
+        hasSlices = isPlain && MovingSlices.isChosen(seed, 4);
+        hasBusyMerges = isPlain && !hasSlices && BusyMerges.isChosen(seed);
         plan =
                 given != null
                         ? given
@@ -126,7 +132,14 @@ final class BankRun implements AutoCloseable {
         cluster =
                 hasSlices
                         ? MovingSlices.cluster(world, this::startNode)
-                        : new Cluster(world, switches, Cluster.drawSplits(world), this::startNode);
+                        : new Cluster(
+                                world,
+                                switches,
+                                hasBusyMerges ? BusyMerges.SPLITS : Cluster.drawSplits(world),
+                                this::startNode);
+        if (hasBusyMerges) {
+            BusyMerges.allowIn(cluster);
+        }
     }
 
     /// Runs and judges: throws an AssertionError if a promise was broken.
@@ -139,7 +152,8 @@ final class BankRun implements AutoCloseable {
         if (hasSlices) {
             slices = new MovingSlices(world, cluster).workThroughFaults(workers);
         } else {
-            workers.workThroughFaults();
+            workers.workThroughFaults(
+                    Cluster.NODES, () -> busyMergesInFaults = BusyMerges.count(cluster));
         }
         assertThat(book.committed()).as("transfers that committed").isPositive();
         assertThat(book.audits()).as("audits").isPositive();
@@ -153,6 +167,7 @@ final class BankRun implements AutoCloseable {
                 book.audits(),
                 cluster.swept(),
                 cluster.automaticSplits(),
+                busyMergesInFaults,
                 cluster.everCounted("quorate_txn_reference_local_reads_total"),
                 slices,
                 lostNotices.count());
@@ -212,7 +227,28 @@ final class BankRun implements AutoCloseable {
                     new Worker(
                             world, node.env(), "moves " + name, 20 * thinkNanosMax, mover::move));
         }
+        if (hasBusyMerges) {
+            SimRandom choice = world.random("splitter " + name);
+            started.add(
+                    new Worker(
+                            world,
+                            node.env(),
+                            "splits " + name,
+                            10 * thinkNanosMax,
+                            () -> splitAgain(node, choice)));
+        }
         workers.started(node.id(), started);
+    }
+
+    private static boolean splitAgain(Cluster.Node node, SimRandom choice) {
+        try {
+            new BankOpening(node)
+                    .split(BankKeys.BORDERS.get(choice.nextInt(BankKeys.BORDERS.size())));
+            return true;
+        } catch (QuorateException error) {
+            Statements.checkAborted(error);
+            return false;
+        }
     }
 
     private Worker worker(Cluster.Node node, String name, BooleanSupplier work) {

@@ -7,6 +7,7 @@ import io.quorate.raftstore.FaultSwitches;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.testing.Scaled;
 import io.quorate.testing.Tier;
+import io.quorate.tests.sim.BusyMerges;
 import io.quorate.tests.sim.Cluster.Switches;
 import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.SeedRunner;
@@ -27,6 +28,7 @@ class BankSimTest {
         LongAdder runs = new LongAdder();
         LongAdder copyReads = new LongAdder();
         LongAdder splits = new LongAdder();
+        LongAdder busyMerges = new LongAdder();
         AtomicReference<SliceChanges> slices = new AtomicReference<>(SliceChanges.NONE);
         LostNotices.Total lostNotices = new LostNotices.Total();
         new SeedRunner(4, 500)
@@ -36,10 +38,12 @@ class BankSimTest {
                     runs.increment();
                     copyReads.add(outcome.copyReads());
                     splits.add(outcome.splits());
+                    busyMerges.add(outcome.busyMergesInFaults());
                     lostNotices.add(outcome.lostNotices());
                     slices.accumulateAndGet(outcome.slices(), SliceChanges::plus);
                 });
         lostNotices.judge(4);
+        BusyMerges.judge(busyMerges.sum(), runs.sum(), 24);
         slices.get().judge(SliceChanges.FAULT_RUNS_MIN);
         if (runs.sum() >= 4) {
             assertThat(copyReads.sum()).as("reads of copies").isPositive();

@@ -15,6 +15,7 @@ import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import io.quorate.sim.check.Anomaly;
 import io.quorate.tests.sim.Administrator;
+import io.quorate.tests.sim.BusyMerges;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.LeaderMover;
 import io.quorate.tests.sim.LostNotices;
@@ -34,10 +35,12 @@ import java.util.List;
 /// List appends at SERIALIZABLE and at REPEATABLE READ, and foreign key locks, under faults drawn from the seed.
 /// Meanwhile regions split and leaders move; in one run of four a node joins and is given replicas. In one run of six the keys
 /// are a co-location group with [moving slices][MovingSlices] instead. In two runs of five, each list and parent is a reference table.
+/// In one of six, [busy regions merge][BusyMerges] again.
 final class IsolationRun {
     private static final Duration FAULTS_LAST = Duration.ofSeconds(3);
     private static final NodeId SPARE = new NodeId(4);
     private static final int SPLITS_MAX = 6;
+    private static final int MERGED_SPLITS_MAX = 3;
     private static final long THINK_NANOS_MAX = 120_000_000L;
 
     private static final PlacementRules GROUP =
@@ -50,6 +53,7 @@ final class IsolationRun {
     private final SimWorld world;
     private final LostNotices lostNotices;
     private final boolean hasSlices;
+    private final boolean hasBusyMerges;
     private final FaultPlan plan;
     private final Cluster cluster;
     private final Workers workers;
@@ -59,6 +63,7 @@ final class IsolationRun {
             new AppendClient.History(Isolation.REPEATABLE_READ);
     private int lives;
     private int splits;
+    private long busyMergesInFaults;
 
     /// @param committed at SERIALIZABLE
     /// @param hasWriteSkew at REPEATABLE READ
@@ -70,6 +75,7 @@ final class IsolationRun {
             boolean movedReplicas,
             SliceChanges slices,
             long copyReads,
+            long busyMergesInFaults,
             int lostNotices) {}
 
     static Outcome run(long seed) {
@@ -83,23 +89,29 @@ final class IsolationRun {
         this.world = world;
         lostNotices = LostNotices.bySeed(world);
         hasSlices = MovingSlices.isChosen(world.seed(), 6);
+        hasBusyMerges = !hasSlices && BusyMerges.isChosen(world.seed());
         FaultPlan drawn = FaultPlan.drawn(world.random("run"), FAULTS_LAST);
         plan =
                 hasSlices
                         ? MovingSlices.faults(world.random("slice faults"))
                         : new FaultPlan(
                                 drawn.kinds(),
-                                FAULTS_LAST,
+                                FAULTS_LAST.multipliedBy(hasBusyMerges ? 2 : 1),
                                 drawn.gapMax().dividedBy(3),
                                 drawn.lastsMax().dividedBy(3));
         workers = new Workers(world, plan);
         Cluster.Layout layout =
                 new Cluster.Layout(
-                        PlacementConfig.STANDARD.withMillis(300, 600_000), 1, SplitConfig.STANDARD);
+                        PlacementConfig.STANDARD.withMillis(300, 600_000),
+                        1,
+                        hasBusyMerges ? BusyMerges.SPLITS : SplitConfig.STANDARD);
         cluster =
                 hasSlices
                         ? MovingSlices.cluster(world, this::startWorkers)
                         : new Cluster(world, Cluster.Switches.NONE, layout, this::startWorkers);
+        if (hasBusyMerges) {
+            BusyMerges.allowIn(cluster);
+        }
     }
 
     private Outcome run() {
@@ -114,7 +126,9 @@ final class IsolationRun {
                 cluster.addSpare(SPARE);
                 world.run(world.env(), () -> new Administrator(world, cluster).join(SPARE));
             }
-            workers.workThroughFaults();
+            long before = BusyMerges.count(cluster);
+            workers.workThroughFaults(
+                    Cluster.NODES, () -> busyMergesInFaults = BusyMerges.count(cluster) - before);
         }
         assertThat(serializable.anomalies()).as("at SERIALIZABLE").isEmpty();
         List<Anomaly> allowed = repeatable.anomalies();
@@ -138,6 +152,7 @@ final class IsolationRun {
                 moved,
                 slices,
                 cluster.everCounted("quorate_txn_reference_local_reads_total"),
+                busyMergesInFaults,
                 lostNotices.count());
     }
 
@@ -197,20 +212,37 @@ final class IsolationRun {
                 node.env(),
                 "reshaping " + lives,
                 8 * THINK_NANOS_MAX,
-                () ->
-                        splits < SPLITS_MAX && choice.chance(0.7)
-                                ? split(node, choice)
-                                : mover.move());
+                () -> {
+                    if (hasBusyMerges) {
+                        return reshapeForMerges(node, choice, mover);
+                    }
+                    return splits < SPLITS_MAX && choice.chance(0.7)
+                            ? split(node, choice)
+                            : mover.move();
+                });
+    }
+
+    /// Keeps a few boundaries among the lists that are written most, and seldom moves a leader: only neighbours with one leader and many
+    /// shared commits merge.
+    private boolean reshapeForMerges(Cluster.Node node, SimRandom choice, LeaderMover mover) {
+        if (splits < MERGED_SPLITS_MAX + BusyMerges.count(cluster)) {
+            return split(node, serializable.key(1 + choice.nextInt(AppendClient.LISTS - 1)));
+        }
+        return !choice.chance(0.05) || mover.move();
     }
 
     private boolean split(Cluster.Node node, SimRandom choice) {
-        splits++;
         ByteSlice key =
                 switch (choice.nextInt(4)) {
                     case 0 -> ForeignKeyClient.parent(choice.nextInt(ForeignKeyClient.PARENTS));
                     case 1 -> repeatable.key(choice.nextInt(AppendClient.LISTS));
                     default -> serializable.key(choice.nextInt(AppendClient.LISTS));
                 };
+        return split(node, key);
+    }
+
+    private boolean split(Cluster.Node node, ByteSlice key) {
+        splits++;
         try {
             List<RegionId> ids = List.of(new RegionId(node.tso().meta().allocateIds(1)));
             node.router()

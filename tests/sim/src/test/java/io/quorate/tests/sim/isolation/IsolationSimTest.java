@@ -3,6 +3,7 @@ package io.quorate.tests.sim.isolation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testing.Scaled;
+import io.quorate.tests.sim.BusyMerges;
 import io.quorate.tests.sim.LostNotices;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.slices.SliceChanges;
@@ -18,6 +19,7 @@ class IsolationSimTest {
         LongAdder committed = new LongAdder();
         LongAdder skewed = new LongAdder();
         LongAdder moved = new LongAdder();
+        LongAdder busyMerges = new LongAdder();
         LongAdder copyReads = new LongAdder();
         AtomicReference<SliceChanges> slices = new AtomicReference<>(SliceChanges.NONE);
         LostNotices.Total lostNotices = new LostNotices.Total();
@@ -25,6 +27,7 @@ class IsolationSimTest {
                 .run(seed -> {
                     IsolationRun.Outcome outcome = IsolationRun.run(seed);
                     runs.increment();
+                    busyMerges.add(outcome.busyMergesInFaults());
                     copyReads.add(outcome.copyReads());
                     committed.add(outcome.committed());
                     skewed.add(outcome.hasWriteSkew() ? 1 : 0);
@@ -33,6 +36,7 @@ class IsolationSimTest {
                     slices.accumulateAndGet(outcome.slices(), SliceChanges::plus);
                 });
         lostNotices.judge(10);
+        BusyMerges.judge(busyMerges.sum(), runs.sum(), 120);
         slices.get().judge(SliceChanges.FAULT_RUNS_MIN);
         System.out.printf(
                 "%s runs: %s serializable commits and no anomaly; write skew at REPEATABLE READ in %s runs; replicas moved in %s%n",
