@@ -56,6 +56,7 @@ import io.quorate.region.maintenance.BackgroundChecks;
 import io.quorate.region.maintenance.StoreMaintenance;
 import io.quorate.region.merge.Neighbour;
 import io.quorate.region.merge.ReshapeRequest;
+import io.quorate.region.mvcc.LockedVersions;
 import io.quorate.region.mvcc.RecordTimes;
 import io.quorate.region.replica.ProposalBatch;
 import io.quorate.region.replica.RegionReplica;
@@ -90,6 +91,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Close it before the Raft store that runs its groups, and the engine after both.
 public final class RegionStore implements RegionService, LocalRegions, AutoCloseable {
+    /// The most memory for the rows that lock requests have read.
+    private static final long LOCKED_VERSIONS_BYTES_MAX = 16 << 20;
+
     /// The first region of a cluster; the oracle's group has the number before it.
     public static final RegionId FIRST_REGION = new RegionId(2);
 
@@ -171,7 +175,11 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         strays::commit,
                         ReplicaMetrics.of(env.metrics()),
                         new OverdueNotices(),
-                        new AtomicLong());
+                        new AtomicLong(),
+                        new LockedVersions(
+                                Math.min(
+                                        LOCKED_VERSIONS_BYTES_MAX,
+                                        options.rowCacheBytesMax() / 4)));
         recorder = new ClosedRecorder(env, groups);
         closer = new TimestampCloser(env, oracle, groups.changes().reader(), replicas, recorder);
         notices = new CommitNotices(env, groups, strays, replicas);
@@ -414,7 +422,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             return null;
         }
         if (!(request instanceof RegionRequest.Prewrite)) {
-            return replica.stage(request, batch, deadline);
+            return replica.stage(call, batch, deadline);
         }
         WriteCost cost = WriteCost.of(request);
         if (!replica.isLeading()
@@ -422,7 +430,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 || !admission.admitsAtOnce(cost, replica.descriptor())) {
             return null;
         }
-        return replica.stage(request, batch, deadline);
+        return replica.stage(call, batch, deadline);
     }
 
     /// Why a leader takes no new data now; null if it does.

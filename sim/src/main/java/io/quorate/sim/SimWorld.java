@@ -44,7 +44,7 @@ public final class SimWorld implements AutoCloseable {
     /// The shortcuts that nodes decline every other time.
     private final Set<Shortcut> unreliable = EnumSet.noneOf(Shortcut.class);
 
-    private final Set<Shortcut> declined = EnumSet.noneOf(Shortcut.class);
+    private final Set<Shortcut> declined = EnumSet.of(Shortcut.KNOWN_PREDECESSOR);
 
     private final SimRandom shortcutRandom;
 
@@ -71,7 +71,9 @@ public final class SimWorld implements AutoCloseable {
     /// With every fourth seed, makes the nodes decline some of their shortcuts at random.
     public void varyShortcuts() {
         for (Shortcut shortcut : Shortcut.values()) {
-            if (seed % 4 == 3 && shortcutRandom.chance(0.6)) {
+            if (seed % 4 == 3
+                    && shortcut != Shortcut.KNOWN_PREDECESSOR
+                    && shortcutRandom.chance(0.6)) {
                 unreliable.add(shortcut);
             }
         }
@@ -80,6 +82,12 @@ public final class SimWorld implements AutoCloseable {
     /// Makes the nodes always decline a shortcut.
     public void decline(Shortcut shortcut) {
         declined.add(shortcut);
+    }
+
+    /// Makes the nodes take a shortcut that they would decline. [Shortcut#KNOWN_PREDECESSOR] is
+    /// declined from the start, so that every simulation checks it.
+    public void allow(Shortcut shortcut) {
+        declined.remove(shortcut);
     }
 
     boolean allows(Shortcut shortcut) {

@@ -329,6 +329,11 @@ final class PercolatorStatement implements TxnStatement {
     }
 
     @Override
+    public void addWithRow(ByteSlice key, ByteSlice value, ByteSlice rowKey) {
+        writes.addWithRow(key, value, rowKey);
+    }
+
+    @Override
     public void checkInserts() {
         writes.checkInserts();
     }

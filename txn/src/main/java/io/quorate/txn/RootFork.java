@@ -210,7 +210,7 @@ final class RootFork implements LeafTransactions.Fork {
                 duplicate =
                         Check.present(buffer.get(write.key()), "the seed had the key").duplicate();
             }
-            buffer.put(write.key(), write.value(), duplicate, write.floor());
+            buffer.put(write.key(), write.value(), duplicate, write.floor(), write.isNew());
         }
         ReadSet readSet = root.readSet();
         if (readSet != null) {

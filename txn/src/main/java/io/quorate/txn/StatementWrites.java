@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Shortcut;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
@@ -65,20 +66,20 @@ final class StatementWrites {
     void put(ByteSlice key, ByteSlice value) {
         beginWrite();
         requireOwnVersionRead(key);
-        write(key, value);
+        write(key, value, false);
     }
 
     void delete(ByteSlice key) {
         beginWrite();
         requireOwnVersionRead(key);
-        write(key, null);
+        write(key, null, false);
     }
 
     /// Writes the marker at every cluster version, since the version may rise before the commit. To an older node it is an
     /// ordinary deletion.
     void noteMove(ByteSlice oldKey, ByteSlice newKey) {
         beginWrite();
-        write(MoveMarkers.keyOf(oldKey, newKey), null);
+        write(MoveMarkers.keyOf(oldKey, newKey), null, false);
     }
 
     /// From its first write on, a statement reads all writes of its transaction.
@@ -101,9 +102,22 @@ final class StatementWrites {
     }
 
     void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey) {
+        writeWithRow(key, value, rowKey, false);
+    }
+
+    void addWithRow(ByteSlice key, ByteSlice value, ByteSlice rowKey) {
+        writeWithRow(key, value, rowKey, marksNewKeys());
+    }
+
+    private boolean marksNewKeys() {
+        return ClusterFeature.NEW_KEYS.isActive(parts.services().env());
+    }
+
+    private void writeWithRow(
+            ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey, boolean isNew) {
         beginWrite();
         if (isBlind && value != null && !buffer.has(key)) {
-            buffer.put(key, value, null, CommitPlan.NO_FLOOR);
+            buffer.put(key, value, null, CommitPlan.NO_FLOOR, isNew);
             return;
         }
         HeldLock row = locks.held(rowKey);
@@ -113,7 +127,7 @@ final class StatementWrites {
                 || !row.mode().covers(RowLock.NO_KEY_UPDATE)
                 || locks.held(key) != null
                 || !parts.services().env().allows(Shortcut.ENTRY_WITH_ROW)) {
-            write(key, value);
+            write(key, value, isNew);
             return;
         }
         // The key's last writer wrote the row too, or was a backfill that ended before this node
@@ -124,11 +138,12 @@ final class StatementWrites {
                 key,
                 value,
                 before == null ? null : before.duplicate(),
-                before == null ? floor : Timestamp.min(before.floor(), floor));
+                before == null ? floor : Timestamp.min(before.floor(), floor),
+                isNew);
     }
 
     /// A key that must not exist at commit must still not, whatever is written over it.
-    private void write(ByteSlice key, @Nullable ByteSlice value) {
+    private void write(ByteSlice key, @Nullable ByteSlice value, boolean isNew) {
         Write before = buffer.get(key);
         HeldLock held = locks.held(key);
         Timestamp floor;
@@ -140,7 +155,7 @@ final class StatementWrites {
             floor = held.since();
         }
         noteReplaced(key, before);
-        buffer.put(key, value, before == null ? null : before.duplicate(), floor);
+        buffer.put(key, value, before == null ? null : before.duplicate(), floor, isNew);
         if (value == null && held != null) {
             locking.defer(key, RowLock.UPDATE);
         }
@@ -180,7 +195,7 @@ final class StatementWrites {
         } else {
             floor = locks.holds(key, RowLock.NO_KEY_UPDATE) ? before.floor() : floorOver(before);
         }
-        buffer.put(key, value, atCommit, floor);
+        buffer.put(key, value, atCommit, floor, marksNewKeys());
         if (parts.isPessimistic()) {
             locking.defer(key, RowLock.NO_KEY_UPDATE);
         }

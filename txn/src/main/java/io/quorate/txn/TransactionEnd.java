@@ -178,6 +178,7 @@ final class TransactionEnd {
                 primary,
                 written.mutations(),
                 written.keys(),
+                written.newKeys(),
                 buffer.requestBytes(),
                 unprotected,
                 lifetime.transactionSnapshot(),

@@ -9,6 +9,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.call.ListView;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param keys in order
 /// @param mutations of these keys
-record WriteSet(List<ByteSlice> keys, List<Mutation> mutations) {
+/// @param newKeys the positions of the [new][Write#isNew] writes
+record WriteSet(List<ByteSlice> keys, List<Mutation> mutations, BitSet newKeys) {
     /// So many mutations are made once; of more, each is made whenever it is needed, and not kept.
     private static final int FEW = 16_384;
 
@@ -37,13 +39,19 @@ record WriteSet(List<ByteSlice> keys, List<Mutation> mutations) {
                 new ListView<>(
                         places.length,
                         i ->
-                                mutation(
-                                        keys.get(i),
-                                        places[i] >= 0 ? writes.get(places[i]) : null,
-                                        locks));
-        return places.length <= FEW && buffer.requestBytes() <= FEW_BYTES
-                ? new WriteSet(List.copyOf(keys), List.copyOf(mutations))
-                : new WriteSet(keys, mutations);
+                                places[i] >= 0
+                                        ? mutationOf(writes.get(places[i]), locks)
+                                        : mutation(keys.get(i), null, locks));
+        BitSet newWrites = buffer.newKeys();
+        BitSet newKeys = new BitSet(places.length);
+        for (int i = 0; i < places.length; i++) {
+            newKeys.set(i, places[i] >= 0 && newWrites.get(places[i]));
+        }
+        if (places.length > FEW || buffer.requestBytes() > FEW_BYTES) {
+            return new WriteSet(keys, mutations, newKeys);
+        }
+        List<Mutation> kept = List.copyOf(mutations);
+        return new WriteSet(kept.stream().map(Mutation::key).toList(), kept, newKeys);
     }
 
     /// The same with a receipt in the mutation of a key that is only locked.
@@ -60,12 +68,14 @@ record WriteSet(List<ByteSlice> keys, List<Mutation> mutations) {
                         lock.conflictFloor(),
                         lock.mode());
         return new WriteSet(
-                keys, new ListView<>(keys.size(), i -> i == position ? carrier : mutations.get(i)));
+                keys,
+                new ListView<>(keys.size(), i -> i == position ? carrier : mutations.get(i)),
+                newKeys);
     }
 
     /// The part that concerns one of the keys.
     WriteSet only(ByteSlice key) {
-        return new WriteSet(List.of(key), List.of(mutations.get(keys.indexOf(key))));
+        return new WriteSet(List.of(key), List.of(mutations.get(keys.indexOf(key))), new BitSet());
     }
 
     /// The keys of both lists in order: an index into the first, or the complement of one into the second.
@@ -81,6 +91,10 @@ record WriteSet(List<ByteSlice> keys, List<Mutation> mutations) {
             places[i] = takesFirst ? inFirst++ : ~inSecond++;
         }
         return places;
+    }
+
+    private static Mutation mutationOf(Write write, TransactionLocks locks) {
+        return mutation(write.key(), write, locks);
     }
 
     private static Mutation mutation(ByteSlice key, @Nullable Write write, TransactionLocks locks) {

@@ -30,5 +30,8 @@ public enum Shortcut {
     /// A READ COMMITTED transaction that begins with the lock of one row takes a spare timestamp as its start.
     SPARE_START,
     /// The second phase of an async commit is a notice.
-    COMMIT_NOTICE
+    COMMIT_NOTICE,
+    /// A commit does not read the version that it replaces if the key is new, or its lock has kept
+    /// the version. Where this is declined, the commit reads the version and compares.
+    KNOWN_PREDECESSOR
 }

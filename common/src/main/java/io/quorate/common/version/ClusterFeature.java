@@ -21,6 +21,7 @@ public enum ClusterFeature {
     ROW_MOVES(6, "a deletion that says where its row has moved"),
     TIMED_READ_LOCKS(6, "a lock of a reader for which schema changes wait"),
     LOCK_RELEASES(6, "a report that a transaction has released row locks"),
+    NEW_KEYS(6, "a write that says that its key has no value"),
     ;
 
     private final int since;

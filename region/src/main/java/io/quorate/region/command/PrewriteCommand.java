@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Prewritten;
@@ -16,6 +17,7 @@ import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +35,20 @@ public final class PrewriteCommand implements WriteCommand {
     private static final int BULK_KEYS_MIN = 128;
 
     private final Prewrite request;
+    private final BitSet newKeys;
     private final Timestamp maxRead;
     private final boolean ignoreLocks;
 
-    /// @param ignoreLocks overwrite other transactions' locks: wrong, and only for showing so
     public PrewriteCommand(Prewrite request, Timestamp maxRead, boolean ignoreLocks) {
+        this(request, new BitSet(0), maxRead, ignoreLocks);
+    }
+
+    /// @param newKeys the positions of the mutations that put [new keys][io.quorate.region.internal.NewKeys]
+    /// @param ignoreLocks overwrite other transactions' locks: wrong, and only for showing so
+    public PrewriteCommand(
+            Prewrite request, BitSet newKeys, Timestamp maxRead, boolean ignoreLocks) {
         this.request = request;
+        this.newKeys = newKeys;
         this.maxRead = maxRead;
         this.ignoreLocks = ignoreLocks;
     }
@@ -64,7 +74,8 @@ public final class PrewriteCommand implements WriteCommand {
     }
 
     /// A mutation with the locks that its key has, of which `own` is the transaction's.
-    private record Target(Mutation mutation, KeyLocks locks, @Nullable LockRecord own) {
+    private record Target(
+            Mutation mutation, KeyLocks locks, @Nullable LockRecord own, boolean isNewKey) {
         boolean isPrewritten() {
             return own != null && !own.isPessimistic();
         }
@@ -72,12 +83,13 @@ public final class PrewriteCommand implements WriteCommand {
 
     @Override
     public Outcome evaluate(MvccReader reader) {
-        List<Target> targets = new ArrayList<>();
+        List<Target> targets = new ArrayList<>(request.mutations().size());
         KeyError error = null;
         boolean untouched = true;
         for (Mutation mutation : request.mutations()) {
             KeyLocks locks = reader.locks(mutation.key());
-            Target target = new Target(mutation, locks, locks.of(request.start()));
+            boolean isNewKey = mutation.kind() == LockKind.PUT && newKeys.get(targets.size());
+            Target target = new Target(mutation, locks, locks.of(request.start()), isNewKey);
             targets.add(target);
             Version record =
                     target.own() == null ? reader.recordOf(mutation.key(), request.start()) : null;
@@ -219,7 +231,8 @@ public final class PrewriteCommand implements WriteCommand {
                         mutation, request.start(), request.mutations().size() >= BULK_KEYS_MIN),
                 mutation.mode(),
                 request.protocol(),
-                mutation.key().equals(request.primary()) ? request.secondaries() : List.of());
+                mutation.key().equals(request.primary()) ? request.secondaries() : List.of(),
+                target.isNewKey());
     }
 
     private Outcome commitAtOnce(List<Target> targets, TxnWrites writes) {
@@ -237,7 +250,8 @@ public final class PrewriteCommand implements WriteCommand {
                     target.locks(),
                     commit,
                     WriteRecord.committing(
-                            mutation.kind(), request.start(), inside, mutation.mode()));
+                            mutation.kind(), request.start(), inside, mutation.mode()),
+                    target.isNewKey());
         }
         return writes.with(new Prewritten(null, commit, commit));
     }

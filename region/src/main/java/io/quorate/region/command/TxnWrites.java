@@ -119,10 +119,11 @@ final class TxnWrites {
                 commit.value(),
                 lock.minCommit().value());
         dropLock(locks, lock.start());
-        putVersion(locks, commit, WriteRecord.committing(lock));
+        putVersion(locks, commit, WriteRecord.committing(lock), lock.isNewKey());
     }
 
-    void putVersion(KeyLocks locks, Timestamp commit, WriteRecord record) {
+    /// @param isNewKey whether the record is a PUT of a key that has no value
+    void putVersion(KeyLocks locks, Timestamp commit, WriteRecord record, boolean isNewKey) {
         Check.that(commit.isAfter(record.start()), "a commit lies after its start timestamp");
         ByteSlice key = locks.key();
         boolean isComputed = (commit.value() & 1) == 1;
@@ -136,7 +137,11 @@ final class TxnWrites {
             readAt(commit);
             written = record.withLastChange(reader.lastChange(key, commit));
         }
-        batch.put(Family.WRITE, VersionKey.encode(key, commit), written.encode());
+        ByteSlice versionKey = VersionKey.encode(key, commit);
+        if (written.changesValue()) {
+            reader.noteChange(key, versionKey, isNewKey);
+        }
+        batch.put(Family.WRITE, versionKey, written.encode());
     }
 
     /// Ends the transaction on this key for ever, and removes its lock if it has one.
@@ -183,16 +188,20 @@ final class TxnWrites {
     }
 
     private static List<LockRecord> without(List<LockRecord> locks, Timestamp start) {
+        if (locks.isEmpty() || (locks.size() == 1 && locks.getFirst().belongsTo(start))) {
+            return List.of();
+        }
         List<LockRecord> others = new ArrayList<>(locks);
         others.removeIf(lock -> lock.belongsTo(start));
         return others;
     }
 
     private static List<LockRecord> including(List<LockRecord> locks, LockRecord lock) {
-        if (locks.isEmpty()) {
+        List<LockRecord> others = without(locks, lock.start());
+        if (others.isEmpty()) {
             return List.of(lock);
         }
-        List<LockRecord> all = without(locks, lock.start());
+        List<LockRecord> all = new ArrayList<>(others);
         all.add(lock);
         return all;
     }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param shortValue what a PUT will write, if it is short enough; otherwise null, and the value
 ///     stands in DEFAULT. Of a LOCK: its receipt, if it has one
 /// @param secondaries of the primary of an async commit: the other keys
+/// @param isNewKey of a PUT: the key has no value, provided that the transaction commits
 public record LockRecord(
         LockKind kind,
         Timestamp start,
@@ -34,7 +35,8 @@ public record LockRecord(
         @Nullable ByteSlice shortValue,
         RowLock mode,
         CommitProtocol protocol,
-        List<ByteSlice> secondaries) {
+        List<ByteSlice> secondaries,
+        boolean isNewKey) {
     private static final Codec<RowLock> MODES = Codecs.of(RowLock.class);
     private static final Codec<CommitProtocol> PROTOCOLS = Codecs.of(CommitProtocol.class);
 
@@ -46,6 +48,7 @@ public record LockRecord(
     private static final int DELETE = 2;
     private static final int LOCK = 3;
     private static final int PESSIMISTIC = 4;
+    private static final int PUT_OF_NEW_KEY = 5;
 
     /// About what an encoded lock takes besides its keys and value.
     private static final int FIXED_BYTES = 40;
@@ -69,6 +72,31 @@ public record LockRecord(
                 RowLock.of(kind),
                 CommitProtocol.TWO_PHASE,
                 List.of());
+    }
+
+    public LockRecord(
+            LockKind kind,
+            Timestamp start,
+            ByteSlice primary,
+            long ttlMillis,
+            Timestamp forUpdate,
+            Timestamp minCommit,
+            @Nullable ByteSlice shortValue,
+            RowLock mode,
+            CommitProtocol protocol,
+            List<ByteSlice> secondaries) {
+        this(
+                kind,
+                start,
+                primary,
+                ttlMillis,
+                forUpdate,
+                minCommit,
+                shortValue,
+                mode,
+                protocol,
+                secondaries,
+                false);
     }
 
     public boolean belongsTo(Timestamp txnStart) {
@@ -129,7 +157,8 @@ public record LockRecord(
                 shortValue,
                 newMode,
                 protocol,
-                secondaries);
+                secondaries,
+                isNewKey);
     }
 
     public LockInfo info(ByteSlice key) {
@@ -149,20 +178,20 @@ public record LockRecord(
     /// @param locks of one key, one at least
     public static ByteSlice encode(List<LockRecord> locks) {
         int bytes = 0;
-        for (LockRecord lock : locks) {
-            bytes += lock.estimatedBytes();
+        for (int i = 0; i < locks.size(); i++) {
+            bytes += locks.get(i).estimatedBytes();
         }
         ByteWriter out = new ByteWriter(bytes);
         out.putByte(VERSION);
         out.putVarInt(locks.size());
-        for (LockRecord lock : locks) {
-            if (!lock.mode.isShared()) {
-                lock.write(out);
+        for (int i = 0; i < locks.size(); i++) {
+            if (!locks.get(i).mode.isShared()) {
+                locks.get(i).write(out);
             }
         }
-        for (LockRecord lock : locks) {
-            if (lock.mode.isShared()) {
-                lock.write(out);
+        for (int i = 0; i < locks.size(); i++) {
+            if (locks.get(i).mode.isShared()) {
+                locks.get(i).write(out);
             }
         }
         return out.intoSlice();
@@ -179,7 +208,7 @@ public record LockRecord(
     private void write(ByteWriter out) {
         out.putByte(
                 switch (kind) {
-                    case PUT -> PUT;
+                    case PUT -> isNewKey ? PUT_OF_NEW_KEY : PUT;
                     case DELETE -> DELETE;
                     case LOCK -> LOCK;
                     case PESSIMISTIC -> PESSIMISTIC;
@@ -225,7 +254,7 @@ public record LockRecord(
         int number = in.getByte();
         LockKind kind =
                 switch (number) {
-                    case PUT -> LockKind.PUT;
+                    case PUT, PUT_OF_NEW_KEY -> LockKind.PUT;
                     case DELETE -> LockKind.DELETE;
                     case LOCK -> LockKind.LOCK;
                     case PESSIMISTIC -> LockKind.PESSIMISTIC;
@@ -241,7 +270,8 @@ public record LockRecord(
                 ShortValue.read(in),
                 isSingle ? RowLock.of(kind) : MODES.read(in),
                 isSingle ? CommitProtocol.TWO_PHASE : PROTOCOLS.read(in),
-                isSingle ? List.of() : readKeys(in));
+                isSingle ? List.of() : readKeys(in),
+                number == PUT_OF_NEW_KEY);
     }
 
     private static List<ByteSlice> readKeys(ByteReader in) {

@@ -1,9 +1,11 @@
 package io.quorate.region.internal;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Added;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionRequest.Prewrite;
 import io.quorate.tso.api.Timestamp;
+import org.jspecify.annotations.Nullable;
 
 /// A request to a region with the fields that the released [RegionRequest] records cannot gain. Routers, the network and
 /// stores pass this type. A new field is an `@Added` component here.
@@ -18,27 +20,29 @@ import io.quorate.tso.api.Timestamp;
 ///     holder's commit is already on its way through the log
 /// @param renewsWait the wait of a [RegionRequest.PessimisticLock] begins again if the row has passed to another waiter
 ///     meanwhile, up to [#RENEWED_WAIT_MILLIS_MAX] in all
+/// @param newKeys the [new keys][NewKeys] of a [Prewrite]; null if it has none, and before cluster version 6
 public record RegionCall(
         RegionRequest request,
         boolean readsNewest,
         boolean drawsTimestamp,
         @Added(1) boolean readsReceipt,
         @Added(2) boolean skipsLocked,
-        @Added(3) boolean renewsWait) {
+        @Added(3) boolean renewsWait,
+        @Added(4) @Nullable ByteSlice newKeys) {
     /// Within the timeout of any call and a lock's time to live, so neither has to allow for it.
     public static final long RENEWED_WAIT_MILLIS_MAX = 200;
 
     public RegionCall(RegionRequest request, boolean readsNewest, boolean drawsTimestamp) {
-        this(request, readsNewest, drawsTimestamp, false, false, false);
+        this(request, readsNewest, drawsTimestamp, false, false, false, null);
     }
 
     public static RegionCall receipt(RegionRequest.Get get) {
-        return new RegionCall(get, false, false, true, false, false);
+        return new RegionCall(get, false, false, true, false, false, null);
     }
 
     public static RegionCall lock(
             RegionRequest.PessimisticLock lock, boolean skipsLocked, boolean renewsWait) {
-        return new RegionCall(lock, false, false, false, skipsLocked, renewsWait);
+        return new RegionCall(lock, false, false, false, skipsLocked, renewsWait, null);
     }
 
     public static RegionCall of(RegionRequest request) {
@@ -50,7 +54,12 @@ public record RegionCall(
     }
 
     public static RegionCall prewrite(Prewrite prewrite, boolean drawsTimestamp) {
-        return new RegionCall(prewrite, false, drawsTimestamp);
+        return prewrite(prewrite, drawsTimestamp, null);
+    }
+
+    public static RegionCall prewrite(
+            Prewrite prewrite, boolean drawsTimestamp, @Nullable ByteSlice newKeys) {
+        return new RegionCall(prewrite, false, drawsTimestamp, false, false, false, newKeys);
     }
 
     /// The call as it would be if the prewrite's coordinator had drawn the timestamp.
@@ -64,7 +73,7 @@ public record RegionCall(
 
     /// A copy that keeps the added fields.
     RegionCall with(RegionRequest other, boolean newest, boolean draws) {
-        return new RegionCall(other, newest, draws, readsReceipt, skipsLocked, renewsWait);
+        return new RegionCall(other, newest, draws, readsReceipt, skipsLocked, renewsWait, newKeys);
     }
 
     static Prewrite withForUpdate(Prewrite request, Timestamp forUpdate) {

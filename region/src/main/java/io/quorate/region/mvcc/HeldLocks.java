@@ -28,12 +28,26 @@ public final class HeldLocks {
 
     private final Map<ByteSlice, List<LockRecord>> locks = new ConcurrentHashMap<>();
     private final LongSupplier clock;
+    private final LockedVersions versions;
+    private final boolean verifiesPredecessors;
+
+    /// Replaced when the region's boundaries change, since another leader may write a key that leaves.
+    private volatile LockedVersions.Owner versionsOwner = new LockedVersions.Owner();
 
     /// Until when nothing is taken, by the clock.
     private volatile long shutUntilNanos;
 
-    /// @param clock in nanoseconds
+    /// Keeps no rows with its locks.
     public HeldLocks(LongSupplier clock) {
+        this(clock, new LockedVersions(0), false);
+    }
+
+    /// @param clock in nanoseconds
+    /// @param versions keeps the rows that locks have read
+    /// @param verifiesPredecessors whether commits read the versions that they know already, and compare
+    public HeldLocks(LongSupplier clock, LockedVersions versions, boolean verifiesPredecessors) {
+        this.versions = versions;
+        this.verifiesPredecessors = verifiesPredecessors;
         this.clock = clock;
         shutUntilNanos = clock.getAsLong();
     }
@@ -86,8 +100,14 @@ public final class HeldLocks {
         }
     }
 
-    /// Forgets what lies outside.
+    /// Begins the list of one command.
+    KnownPredecessors newPredecessors() {
+        return new KnownPredecessors(versions, versionsOwner, verifiesPredecessors);
+    }
+
+    /// Forgets the locks that lie outside, and all kept rows.
     public void keepOnly(KeyRange range) {
+        versionsOwner = new LockedVersions.Owner();
         locks.keySet().removeIf(key -> !range.contains(key));
     }
 

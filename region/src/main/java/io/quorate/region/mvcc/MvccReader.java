@@ -31,11 +31,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads single keys of a region from one snapshot. Close it before the snapshot. Not safe for several threads.
 public final class MvccReader implements AutoCloseable {
-    /// A command with more keys reads their locks together, and would only flush the cache.
+    /// A command with more keys would only flush the cache.
     private static final int CACHED_KEYS_MAX = 64;
 
     /// Up to so many keys it still uses the heads that are cached.
     private static final int PROBED_KEYS_MAX = 1_024;
+
+    /// From this many keys on, a command reads their locks together.
+    private static final int LOCKS_TOGETHER_MIN = 32;
 
     private static final int QUIET_TOMBSTONES_MAX = 4;
 
@@ -43,6 +46,7 @@ public final class MvccReader implements AutoCloseable {
     private final KeyRecords records;
     private final Retention retention;
     private final @Nullable HeldLocks held;
+    private final @Nullable KnownPredecessors predecessors;
     private final AssumedCommits assumed = new AssumedCommits();
 
     private Map<ByteSlice, KeyHead> heads = Map.of();
@@ -64,6 +68,11 @@ public final class MvccReader implements AutoCloseable {
     private List<@Nullable ByteSlice> expectedLocks = List.of();
     private int expectedAt;
 
+    /// The last key whose version prefix was needed, and that prefix.
+    private @Nullable ByteSlice lastEncoded;
+
+    private ByteSlice lastPrefix = ByteSlice.EMPTY;
+
     /// @param range the keys that will be asked for
     public MvccReader(EngineSnapshot snapshot, KeyRange range) {
         this(snapshot, range, Retention.ALL, null);
@@ -80,6 +89,7 @@ public final class MvccReader implements AutoCloseable {
         records = new KeyRecords(this.snapshot, range);
         this.retention = retention;
         this.held = held;
+        predecessors = held == null ? null : held.newPredecessors();
     }
 
     /// Whether it may be forgotten what became of a transaction that started then. It left no lock
@@ -108,9 +118,10 @@ public final class MvccReader implements AutoCloseable {
                 heads.put(key, head);
             }
         }
-        if (keys.size() > CACHED_KEYS_MAX) {
+        if (keys.size() >= LOCKS_TOGETHER_MIN) {
             expectLocksOf(keys.stream().filter(key -> !heads.containsKey(key)).toList());
-        } else {
+        }
+        if (keys.size() <= CACHED_KEYS_MAX) {
             headCache = cache;
         }
     }
@@ -142,7 +153,17 @@ public final class MvccReader implements AutoCloseable {
 
     /// An upper bound on the timestamps of the key's records, found without a search.
     private Timestamp bound(ByteSlice key) {
-        return times == null ? Timestamp.MAX : times.bound(VersionKey.prefix(key));
+        return times == null ? Timestamp.MAX : times.bound(prefixOf(key));
+    }
+
+    /// Encodes a key once for its consecutive checks.
+    @SuppressWarnings("ReferenceEquality")
+    private ByteSlice prefixOf(ByteSlice key) {
+        if (key != lastEncoded) {
+            lastPrefix = VersionKey.prefix(key);
+            lastEncoded = key;
+        }
+        return lastPrefix;
     }
 
     /// Announces that the locks of these keys will be asked for, in that order: they are read together.
@@ -174,9 +195,9 @@ public final class MvccReader implements AutoCloseable {
         }
         boolean isExpected = expectedAt < expected.size() && expected.get(expectedAt).equals(key);
         if (isExpected) {
-            return expectedLocks.get(expectedAt++);
-        }
-        if (!key.equals(lastLocked)) {
+            lastLocks = expectedLocks.get(expectedAt++);
+            lastLocked = key;
+        } else if (!key.equals(lastLocked)) {
             lastLocks = snapshot.get(Family.LOCK, key);
             lastLocked = key;
         }
@@ -232,6 +253,37 @@ public final class MvccReader implements AutoCloseable {
         return assumed.changeAt(key, at, isTooNew ? records.olderChangeAt(key, at) : newest);
     }
 
+    /// Keeps a row that a lock request has read for the commit that replaces it.
+    public void keepForCommit(ByteSlice key) {
+        ByteSlice change = assumed.has(key) ? null : newestChange(key);
+        if (change != null && NewestSection.inlineValue(change) != null) {
+            predecessors().keep(key, change);
+        }
+    }
+
+    /// Announces a PUT or DELETE of the command. Every one is announced, in the order of its writes.
+    ///
+    /// @param isNewKey whether the key is known to have no value
+    public void noteChange(ByteSlice key, ByteSlice versionKey, boolean isNewKey) {
+        ByteSlice known = isNewKey ? KnownPredecessors.NO_ROW : predecessors().takeKept(key);
+        if (known == null) {
+            return;
+        }
+        if (predecessors().isVerified()) {
+            Check.that(
+                    isNewKey
+                            ? newestValue(key) == null
+                            : NewestSection.commit(known).equals(lastChange(key, Timestamp.MAX)),
+                    "a commit knows the version that it replaces: %s",
+                    key);
+        }
+        predecessors().add(versionKey, known);
+    }
+
+    private KnownPredecessors predecessors() {
+        return Check.present(predecessors, "who writes knows all locks");
+    }
+
     /// The versions that a command's changes replace, for its log entry: replicas then need not read them. The keys must stay
     /// latched until it is applied. Rows with long values are left out, since stores differ in where they keep those.
     ///
@@ -255,12 +307,20 @@ public final class MvccReader implements AutoCloseable {
     }
 
     private @Nullable ByteSlice shortPredecessor(ByteSlice versionKey) {
+        ByteSlice known = predecessors == null ? null : predecessors.next(versionKey);
+        if (known != null && known.isEmpty()) {
+            return ByteSlice.EMPTY;
+        }
         ByteSlice key = VersionKey.userKey(versionKey);
         KeyHead head = heads.get(key);
         ByteSlice stored =
-                head != null
-                        ? head.change()
-                        : absent.contains(key) ? null : records.changeAt(key, Timestamp.MAX);
+                known != null
+                        ? known
+                        : head != null
+                                ? head.change()
+                                : absent.contains(key)
+                                        ? null
+                                        : records.changeAt(key, Timestamp.MAX);
         Timestamp commit = VersionKey.timestamp(versionKey);
         ByteSlice entry = assumed.changeAt(key, new Timestamp(commit.value() - 1), stored);
         if (entry != null && !NewestSection.commit(entry).isBefore(commit)) {
@@ -343,7 +403,8 @@ public final class MvccReader implements AutoCloseable {
 
     /// The record that stands at exactly that timestamp.
     public @Nullable WriteRecord recordAt(ByteSlice key, Timestamp at) {
-        Version decided = assumed.find(key, version -> version.at().equals(at));
+        Version decided =
+                assumed.has(key) ? assumed.find(key, version -> version.at().equals(at)) : null;
         if (decided != null) {
             return decided.record();
         }
@@ -362,11 +423,14 @@ public final class MvccReader implements AutoCloseable {
 
     /// What the transaction that started at `start` left on the key: its commit or its rollback.
     public @Nullable Version recordOf(ByteSlice key, Timestamp start) {
-        Version decided = assumed.find(key, version -> version.record().isOf(start));
+        Version decided =
+                assumed.has(key)
+                        ? assumed.find(key, version -> version.record().isOf(start))
+                        : null;
         if (decided != null) {
             return decided;
         }
-        if (times != null && times.startBound(VersionKey.prefix(key)).isBefore(start)) {
+        if (times != null && times.startBound(prefixOf(key)).isBefore(start)) {
             return null;
         }
         Version own =

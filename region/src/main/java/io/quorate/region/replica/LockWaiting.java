@@ -17,6 +17,7 @@ import io.quorate.region.api.RegionRequest.Prewrite;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.command.PessimisticLockCommand;
 import io.quorate.region.command.PrewriteCommand;
+import io.quorate.region.internal.NewKeys;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.replica.concurrency.Latches;
 import io.quorate.region.replica.concurrency.LockWaiters;
@@ -83,18 +84,22 @@ final class LockWaiting {
                 : reply;
     }
 
-    WritePipeline.Work workOf(Prewrite request) {
+    WritePipeline.Work workOf(Prewrite request, RegionCall call) {
         return new WritePipeline.Work(
                 request.header(),
                 request.mutations().stream().map(Mutation::key).toList(),
                 request.computesCommit(),
                 newestRead ->
-                        new PrewriteCommand(request, newestRead, context.faults().skipLockCheck()));
+                        new PrewriteCommand(
+                                request,
+                                NewKeys.decode(call.newKeys()),
+                                newestRead,
+                                context.faults().skipLockCheck()));
     }
 
-    RegionReply prewrite(Prewrite request, long tryNanos) {
+    RegionReply prewrite(Prewrite request, RegionCall call, long tryNanos) {
         return run(
-                workOf(request),
+                workOf(request, call),
                 new Claim(request.start(), RowLock.UPDATE, Claim.Kind.PREWRITE),
                 new WaitLimit(context.env(), request.waitMillis(), false),
                 tryNanos,

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Slack;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -319,7 +320,8 @@ public final class RegionReplica {
 
     /// As [WritePipeline#stage], for the requests that end a transaction. Null for any other, and for one that would wait.
     public @Nullable Supplier<RegionReply> stage(
-            RegionRequest request, ProposalBatch batch, Deadline deadline) {
+            RegionCall call, ProposalBatch batch, Deadline deadline) {
+        RegionRequest request = call.request();
         Opened open = opened;
         if (open == null) {
             return null;
@@ -328,7 +330,7 @@ public final class RegionReplica {
         Work work =
                 switch (request) {
                     case RegionRequest.Prewrite prewrite when prewrite.waitMillis() == 0 ->
-                            open.locks.workOf(prewrite);
+                            open.locks.workOf(prewrite, call);
                     case RegionRequest.Commit commit -> Work.of(header, new CommitCommand(commit));
                     case RegionRequest.Rollback rollback ->
                             Work.of(header, new RollbackCommand(rollback));
@@ -481,7 +483,8 @@ public final class RegionReplica {
                                     ? open.reads
                                     : open.reads.onFollower())
                             .validate(validate, deadline);
-            case RegionRequest.Prewrite prewrite -> open.locks.prewrite(prewrite, timeoutNanos);
+            case RegionRequest.Prewrite prewrite ->
+                    open.locks.prewrite(prewrite, call, timeoutNanos);
             case RegionRequest.PessimisticLock lock -> open.locks.lock(lock, call, timeoutNanos);
             case RegionRequest.PessimisticRollback rollback ->
                     run(open, request, new PessimisticRollbackCommand(rollback), deadline);
@@ -768,7 +771,11 @@ public final class RegionReplica {
         public void roleChanged(Role role) {
             switch (role) {
                 case Role.Leader leader -> {
-                    HeldLocks held = new HeldLocks(context.env().clock()::nanos);
+                    HeldLocks held =
+                            new HeldLocks(
+                                    context.env().clock()::nanos,
+                                    context.lockedVersions(),
+                                    !context.env().allows(Shortcut.KNOWN_PREDECESSOR));
                     Leadership.Term term = leadership.begin(leader.term(), held);
                     context.env()
                             .tasks()

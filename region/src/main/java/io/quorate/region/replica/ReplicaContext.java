@@ -10,6 +10,7 @@ import io.quorate.region.api.RowPrograms;
 import io.quorate.region.internal.OverdueNotices;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.mvcc.DecidedLocks;
+import io.quorate.region.mvcc.LockedVersions;
 import io.quorate.region.replica.state.StoreData;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -39,7 +40,8 @@ public record ReplicaContext(
         Consumer<DecidedLocks> strayDecisions,
         ReplicaMetrics metrics,
         OverdueNotices overdueNotices,
-        AtomicLong readFloor) {
+        AtomicLong readFloor,
+        LockedVersions lockedVersions) {
 
     public VersionEngine engine() {
         return data.engine();

@@ -33,6 +33,27 @@ class RecordsTest {
     }
 
     @Test
+    void theLockOfANewKeyStaysOneWhenItIsPushed() {
+        LockRecord lock =
+                new LockRecord(
+                        LockKind.PUT,
+                        new Timestamp(10),
+                        ByteSlice.utf8("primary"),
+                        3_000,
+                        new Timestamp(12),
+                        new Timestamp(13),
+                        ByteSlice.utf8("v"),
+                        RowLock.NO_KEY_UPDATE,
+                        CommitProtocol.TWO_PHASE,
+                        List.of(),
+                        true);
+        LockRecord pushed = lock.withMinCommit(new Timestamp(15));
+
+        assertThat(pushed.isNewKey()).isTrue();
+        assertThat(LockRecord.decode(pushed.encode())).isEqualTo(pushed);
+    }
+
+    @Test
     void writesAreReadBack() {
         for (WriteRecord.Kind kind : WriteRecord.Kind.values()) {
             WriteRecord write =

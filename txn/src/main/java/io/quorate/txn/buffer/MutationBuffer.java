@@ -11,6 +11,7 @@ import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.WriteMemory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
@@ -70,11 +71,13 @@ public final class MutationBuffer {
     /// @param value null deletes the key
     /// @param duplicate the error if the key exists at commit; null where it may
     /// @param floor the read timestamp of the statement that wrote
+    /// @param isNew whether it is the transaction's first write of a key that has no value, provided that the transaction commits
     public record Write(
             ByteSlice key,
             @Nullable ByteSlice value,
             @Nullable DuplicateError duplicate,
-            Timestamp floor) {
+            Timestamp floor,
+            boolean isNew) {
         public boolean mustNotExist() {
             return duplicate != null;
         }
@@ -86,6 +89,18 @@ public final class MutationBuffer {
             @Nullable ByteSlice value,
             @Nullable DuplicateError duplicate,
             Timestamp floor) {
+        put(key, value, duplicate, floor, false);
+    }
+
+    /// As above.
+    ///
+    /// @param isNew whether the key has no value in the writer's view. It counts only for the key's first write, since a later one may follow a deletion
+    public void put(
+            ByteSlice key,
+            @Nullable ByteSlice value,
+            @Nullable DuplicateError duplicate,
+            Timestamp floor,
+            boolean isNew) {
         long newBytes = sizeOf(key, value);
         if (newBytes > ENTRY_BYTES_MAX) {
             throw new QuorateException(
@@ -116,6 +131,9 @@ public final class MutationBuffer {
         synchronized (this) {
             int replaced = order.put(key, log.size());
             log.add(key, resident, duplicate, floor, replaced);
+            if (isNew && value != null && replaced == WriteLog.NONE) {
+                log.markNew();
+            }
         }
         if (spills) {
             log.markSpilled();
@@ -252,6 +270,16 @@ public final class MutationBuffer {
     /// The keys of [#all], which need no file.
     public List<ByteSlice> keys() {
         return log.keys(order.writes(0, order.size()));
+    }
+
+    /// The positions in [#all] of the writes that are [new][Write#isNew].
+    public BitSet newKeys() {
+        int[] writes = order.writes(0, order.size());
+        BitSet positions = new BitSet(writes.length);
+        for (int i = 0; i < writes.length; i++) {
+            positions.set(i, log.isNew(writes[i]));
+        }
+        return positions;
     }
 
     public boolean hasWritesIn(KeyRange range) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A spilled value has the length -2, and its position in the file (8 bytes) and length (4 bytes) in its place.
 ///
-/// *errors* is twice the number of errors kept so far, and one more if the last of them is this write's.
+/// *errors* is four times the number of errors kept so far, plus 1 if the last of them is this write's, and plus 2 if its key is new.
 ///
 /// Bytes are never written to again, whatever is taken back: slices of them are handed out.
 final class WriteLog {
@@ -40,6 +40,11 @@ final class WriteLog {
     private static final int KEY_LENGTH = 16;
     private static final int VALUE_LENGTH = 20;
     private static final int HEADER_BYTES = 24;
+
+    // The lowest bits of the field ERRORS.
+    private static final int HAS_ERROR = 1;
+    private static final int IS_NEW = 2;
+    private static final int FLAG_BITS = 2;
     private static final int FIRST_CHUNK_BYTES = 256;
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int FIRST_PLACES = 4;
@@ -98,6 +103,11 @@ final class WriteLog {
         INTS.set(chunkOf(size - 1), offsetOf(size - 1) + VALUE_LENGTH, SPILLED);
     }
 
+    /// The last write is [new][Write#isNew].
+    void markNew() {
+        INTS.set(chunkOf(size - 1), offsetOf(size - 1) + ERRORS, header(size - 1, ERRORS) | IS_NEW);
+    }
+
     /// Spilled values cannot be read afterwards.
     void deleteFile() {
         if (file != null) {
@@ -132,7 +142,7 @@ final class WriteLog {
                 && (duplicates.isEmpty() || !duplicates.getLast().equals(duplicate))) {
             duplicates.add(duplicate);
         }
-        int errors = duplicates.size() << 1 | (duplicate == null ? 0 : 1);
+        int errors = duplicates.size() << FLAG_BITS | (duplicate == null ? 0 : HAS_ERROR);
         INTS.set(chunk, at + ERRORS, errors);
         INTS.set(chunk, at + KEY_LENGTH, key.length());
         INTS.set(chunk, at + VALUE_LENGTH, value == null ? NONE : valueLength);
@@ -149,7 +159,7 @@ final class WriteLog {
 
     /// Takes back all writes from a number on.
     void cut(int newSize) {
-        int errorsKept = newSize == 0 ? 0 : header(newSize - 1, ERRORS) >>> 1;
+        int errorsKept = newSize == 0 ? 0 : header(newSize - 1, ERRORS) >>> FLAG_BITS;
         duplicates.subList(errorsKept, duplicates.size()).clear();
         int chunksKept = newSize == 0 ? 0 : (int) (places[newSize - 1] >>> Integer.SIZE) + 1;
         if (newSize < size) {
@@ -160,7 +170,7 @@ final class WriteLog {
     }
 
     Write get(int write) {
-        return new Write(key(write), value(write), duplicate(write), floor(write));
+        return new Write(key(write), value(write), duplicate(write), floor(write), isNew(write));
     }
 
     /// These writes, made anew whenever one is asked for. Only until some are taken back.
@@ -227,7 +237,11 @@ final class WriteLog {
     /// Null if the key may exist.
     @Nullable DuplicateError duplicate(int write) {
         int errors = header(write, ERRORS);
-        return (errors & 1) == 0 ? null : duplicates.get((errors >>> 1) - 1);
+        return (errors & HAS_ERROR) == 0 ? null : duplicates.get((errors >>> FLAG_BITS) - 1);
+    }
+
+    boolean isNew(int write) {
+        return (header(write, ERRORS) & IS_NEW) != 0;
     }
 
     int replaced(int write) {

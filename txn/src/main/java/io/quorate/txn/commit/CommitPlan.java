@@ -10,6 +10,8 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.call.BatchLimit;
 import io.quorate.txn.lock.TransactionAge;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param primary the key that decides; one of the mutated ones
 /// @param mutations in ascending order of their keys
 /// @param keys those of the mutations; they outlast the transaction's buffer
+/// @param newKeys the positions of the keys that have no value, provided that the transaction commits. Nobody changes it
 /// @param bytes about how much the prewrites carry
 /// @param reads the spans to validate, in order
 /// @param snapshot at which they were read
@@ -33,6 +36,7 @@ public record CommitPlan(
         ByteSlice primary,
         List<Mutation> mutations,
         List<ByteSlice> keys,
+        BitSet newKeys,
         long bytes,
         List<KeyRange> reads,
         Timestamp snapshot,
@@ -78,6 +82,17 @@ public record CommitPlan(
             keyBytes += key.length();
         }
         return keyBytes <= ASYNC_KEY_BYTES_MAX ? CommitProtocol.ASYNC : CommitProtocol.TWO_PHASE;
+    }
+
+    /// The positions of the new keys among some consecutive mutations.
+    BitSet newKeysOf(List<Mutation> batch) {
+        if (newKeys.isEmpty()) {
+            return newKeys;
+        }
+        int from = Collections.binarySearch(keys, batch.getFirst().key());
+        int to = from + batch.size();
+        Check.that(keys.get(to - 1).equals(batch.getLast().key()), "a batch leaves out no key");
+        return newKeys.get(from, to);
     }
 
     /// All keys but the primary, in order.

@@ -12,6 +12,7 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.internal.NewKeys;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -141,6 +142,7 @@ final class Prewriter {
         boolean isAsync = protocol == CommitProtocol.ASYNC;
         List<ByteSlice> secondaries = isAsync && hasPrimary ? plan.secondaries() : List.of();
         boolean drawsTimestamp = (onePhase || isAsync) && hasDrawingKey;
+        ByteSlice newKeys = NewKeys.encode(plan.newKeysOf(mutations));
         Timestamp maxCommit = plan.limit().latest();
         return header ->
                 RegionCall.prewrite(
@@ -156,7 +158,8 @@ final class Prewriter {
                                 protocol,
                                 secondaries,
                                 waitMillis),
-                        drawsTimestamp);
+                        drawsTimestamp,
+                        newKeys);
     }
 
     /// Null where it has to be tried again.

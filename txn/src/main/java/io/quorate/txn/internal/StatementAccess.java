@@ -173,6 +173,12 @@ public interface StatementAccess {
     /// Under the row's lock that takes no snapshot.
     void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey);
 
+    /// As [#writeWithRow], for a key that has no value in the statement's view. The statement must
+    /// also write the row, whose check then proves that the key still has none at the commit.
+    default void addWithRow(ByteSlice key, ByteSlice value, ByteSlice rowKey) {
+        writeWithRow(key, value, rowKey);
+    }
+
     /// Locks and checks the keys that the statement has inserted so far, all keys of a region at once. Throws NEWER_ROW if the run is
     /// stale. A statement calls this at its end, and may do so earlier. Without that, the commit checks the keys.
     void checkWrites();

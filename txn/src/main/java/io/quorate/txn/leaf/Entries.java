@@ -1,6 +1,7 @@
 package io.quorate.txn.leaf;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
@@ -24,6 +25,9 @@ final class Entries {
     private static final List<RowLock> MODES =
             List.of(RowLock.KEY_SHARE, RowLock.SHARE, RowLock.NO_KEY_UPDATE, RowLock.UPDATE);
 
+    /// Precedes the value of a [new][Write#isNew] write, in place of the byte that says whether there is a value.
+    private static final int NEW_VALUE = 2;
+
     private Entries() {}
 
     static void putWrites(
@@ -34,7 +38,12 @@ final class Entries {
                 write -> {
                     DuplicateError duplicate = write.duplicate();
                     out.putBytes(write.key());
-                    putOptional(write.value(), out);
+                    if (write.isNew()) {
+                        out.putByte(NEW_VALUE);
+                        out.putBytes(Check.present(write.value(), "a new key gets a value"));
+                    } else {
+                        putOptional(write.value(), out);
+                    }
                     putOptional(duplicate == null ? null : duplicates.apply(duplicate), out);
                     out.putLong(write.floor().value());
                 });
@@ -45,13 +54,15 @@ final class Entries {
                 in,
                 () -> {
                     ByteSlice key = in.getBytes();
-                    ByteSlice value = getOptional(in);
+                    boolean isNew = in.skipIf(NEW_VALUE);
+                    ByteSlice value = isNew ? in.getBytes() : getOptional(in);
                     ByteSlice duplicate = getOptional(in);
                     return new Write(
                             key,
                             value,
                             duplicate == null ? null : duplicates.apply(copyOf(duplicate)),
-                            new Timestamp(in.getLong()));
+                            new Timestamp(in.getLong()),
+                            isNew);
                 });
     }
 

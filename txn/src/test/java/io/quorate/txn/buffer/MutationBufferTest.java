@@ -55,6 +55,22 @@ class MutationBufferTest {
     }
 
     @Test
+    void onlyTheFirstWriteOfAKeyIsNew() {
+        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1L << 30), null);
+        ByteSlice value = ByteSlice.utf8("v");
+        buffer.put(ByteSlice.of(0), null, null, Timestamp.ZERO);
+        buffer.put(ByteSlice.of(0), value, null, Timestamp.ZERO, true);
+        buffer.put(ByteSlice.of(2), value, null, Timestamp.ZERO, true);
+        buffer.put(ByteSlice.of(1), value, null, Timestamp.ZERO, true);
+        int savepoint = buffer.mark();
+        buffer.put(ByteSlice.of(2), null, null, Timestamp.ZERO);
+
+        assertThat(buffer.newKeys().stream()).containsExactly(1);
+        buffer.rollbackTo(savepoint);
+        assertThat(buffer.newKeys().stream()).containsExactly(1, 2);
+    }
+
+    @Test
     void aSmallTransactionAllocatesInProportionToItsWrites() {
         WriteMemory memory = new WriteMemory(1L << 30);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

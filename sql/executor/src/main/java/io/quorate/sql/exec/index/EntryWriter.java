@@ -13,6 +13,7 @@ import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.DuplicateKey;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.IndexRecords;
 import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
@@ -57,13 +58,14 @@ public final class EntryWriter {
     /// @param isAbsent whether the statement has locked the row's key in the index and found it absent
     void addAll(IndexDescriptor index, ByteSlice key, @Nullable Object[] row, boolean isAbsent) {
         List<IndexEntry> entries = takesEntries(index) ? rows.entries(index, row, key) : List.of();
+        boolean isExact = isExact(index);
         for (int i = 0; i < entries.size(); i++) {
             IndexEntry entry = entries.get(i);
             // A function of the statement may have taken the key since it was found absent.
             if (isAbsent && !index.isExclusion() && !statement.isWrittenByNested(entry.key())) {
                 statement.put(entry.key(), entry.value());
             } else {
-                writeEntry(index, entry, key, row);
+                writeEntry(index, entry, key, row, isExact);
             }
         }
     }
@@ -89,10 +91,11 @@ public final class EntryWriter {
             List<IndexEntry> newEntries,
             ByteSlice key,
             @Nullable Object[] row) {
+        boolean isExact = isExact(index);
         for (IndexEntry newEntry : newEntries) {
             IndexEntry oldEntry = newEntry.withSameKeyIn(oldEntries);
             if (oldEntry == null || isReplaced(index, oldEntry, newEntry)) {
-                writeEntry(index, newEntry, key, row);
+                writeEntry(index, newEntry, key, row, isExact && oldEntry == null);
             } else if (!oldEntry.value().equals(newEntry.value())) {
                 statement.writeWithRow(newEntry.key(), newEntry.value(), key);
                 enqueue(index, newEntry.value(), key);
@@ -171,17 +174,35 @@ public final class EntryWriter {
         }
     }
 
+    /// Whether an index has exactly the entries of its table's rows, which only their writers
+    /// write. An entry that a row gains then has no value yet.
+    private boolean isExact(IndexDescriptor index) {
+        return index.isValid()
+                && !index.offers(Capability.NEAREST_SEARCH)
+                && (IndexRecords.areRecords(index)
+                        || !IndexRecords.mayHaveStaleEntries(table, index));
+    }
+
+    /// @param isNew whether the entry's key is known to have no value
     private void writeEntry(
-            IndexDescriptor index, IndexEntry entry, ByteSlice rowKey, @Nullable Object[] row) {
+            IndexDescriptor index,
+            IndexEntry entry,
+            ByteSlice rowKey,
+            @Nullable Object[] row,
+            boolean isNew) {
         Cancellation.step();
         if (entry.mustBeUnique()) {
             statement.insert(entry.key(), entry.value(), duplicate(index, row));
+            return;
+        }
+        if (isNew) {
+            statement.addWithRow(entry.key(), entry.value(), rowKey);
         } else {
             statement.writeWithRow(entry.key(), entry.value(), rowKey);
             enqueue(index, entry.value(), rowKey);
-            if (index.isDistinct() || index.isExclusion()) {
-                pending.entered(changed, index, row);
-            }
+        }
+        if (index.isDistinct() || index.isExclusion()) {
+            pending.entered(changed, index, row);
         }
     }
 

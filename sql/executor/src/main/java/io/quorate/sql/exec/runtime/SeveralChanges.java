@@ -109,6 +109,12 @@ final class SeveralChanges implements StatementAccess {
     }
 
     @Override
+    public void addWithRow(ByteSlice key, ByteSlice value, ByteSlice rowKey) {
+        note(key);
+        statement.addWithRow(key, value, rowKey);
+    }
+
+    @Override
     public boolean rechecksRows() {
         return statement.rechecksRows();
     }

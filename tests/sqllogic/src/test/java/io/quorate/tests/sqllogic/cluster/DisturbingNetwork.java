@@ -29,7 +29,8 @@ record DisturbingNetwork(Network network, Reshaper reshaper, Set<String> served,
                                         call.drawsTimestamp(),
                                         call.readsReceipt(),
                                         call.skipsLocked(),
-                                        call.renewsWait())
+                                        call.renewsWait(),
+                                        call.newKeys())
                         : request;
         return network.call(to, service, sent, timeoutNanos);
     }

@@ -1,0 +1,159 @@
+package io.quorate.tests.sim.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Shortcut;
+import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.region.RegionStoreOptions;
+import io.quorate.region.SplitConfig;
+import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.EngineSnapshot.Cursor;
+import io.quorate.region.api.StorageEngine;
+import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.engine.RocksEngine;
+import io.quorate.sim.SimWorld;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.Engines;
+import io.quorate.tests.sim.SqlConversation;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A simulated cluster on RocksDB, which counts what its three stores read.
+final class CountedStores implements AutoCloseable {
+    /// Marks the rows whose reads are counted.
+    static final String MARK = "a counted row";
+
+    /// RocksDB reads the locks of fewer keys one by one, and of more in one pass of a cursor.
+    private static final int LOCKS_IN_ONE_PASS_MIN = 32;
+
+    private final SimWorld world = new SimWorld(1);
+    private final Engines engines = new Engines();
+    private final List<RocksEngine> stores = new ArrayList<>();
+    private final Cluster cluster;
+
+    /// The keys that were looked up one by one, with or without a value.
+    private final List<ByteSlice> lookups = new ArrayList<>();
+
+    private int cursorMoves;
+    private int rowsRead;
+
+    record Connection(Env env, SqlConversation sql) {}
+
+    CountedStores(Path directory, VersionRange release) {
+        world.allow(Shortcut.KNOWN_PREDECESSOR);
+        Cluster.Layout layout =
+                new Cluster.Layout(
+                        PlacementConfig.STANDARD,
+                        1,
+                        SplitConfig.STANDARD,
+                        (_, _) -> {
+                            stores.add(
+                                    RocksEngine.open(
+                                            directory.resolve("store" + stores.size()), 64 << 20));
+                            return counting(StorageEngine.class, stores.getLast());
+                        });
+        cluster = new Cluster(world, Cluster.Switches.NONE, layout, engines::start);
+        cluster.startAs(release);
+        cluster.storeBy(RegionStoreOptions.of(Cluster.NODES.size()));
+        cluster.collectNoGarbage();
+        assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
+    }
+
+    @Override
+    public void close() {
+        world.close();
+        stores.forEach(RocksEngine::close);
+    }
+
+    List<ByteSlice> lookups() {
+        return lookups;
+    }
+
+    int cursorMoves() {
+        return cursorMoves;
+    }
+
+    /// How often a row with the [#MARK] was read.
+    int rowsRead() {
+        return rowsRead;
+    }
+
+    /// Lets the time pass in which a region logs its row locks, after a split or a change of leader.
+    void settle() {
+        world.runFor(Duration.ofSeconds(4));
+    }
+
+    /// Runs a script, and counts until its second phase is applied.
+    void count(Connection client, String script) {
+        world.runFor(Duration.ofMillis(300));
+        lookups.clear();
+        cursorMoves = 0;
+        rowsRead = 0;
+        run(client, script);
+        world.runFor(Duration.ofMillis(300));
+    }
+
+    Connection connect(int gateway) {
+        Cluster.Node node = cluster.node(new NodeId(gateway));
+        return new Connection(node.env(), world.call(node.env(), () -> engines.converse(node)));
+    }
+
+    List<Object[]> run(Connection connection, String script) {
+        List<Object[]> rows = List.of();
+        for (String statement : script.split("; ", -1)) {
+            rows = world.call(connection.env(), () -> connection.sql().execute(statement));
+        }
+        return rows;
+    }
+
+    private <T> T counting(Class<T> type, T target) {
+        InvocationHandler handler =
+                (_, method, arguments) -> {
+                    try {
+                        return noted(method.getName(), arguments, method.invoke(target, arguments));
+                    } catch (InvocationTargetException thrown) {
+                        throw thrown.getCause();
+                    }
+                };
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    private Object noted(String method, Object[] arguments, Object result) {
+        if (method.equals("get") && arguments[0] != Family.STATE) {
+            lookups.add((ByteSlice) arguments[1]);
+            noteValue(result);
+        } else if (method.equals("getAll") && result instanceof List<?> values) {
+            if (arguments[0] != Family.LOCK || values.size() < LOCKS_IN_ONE_PASS_MIN) {
+                ((List<?>) arguments[1]).forEach(key -> lookups.add((ByteSlice) key));
+            }
+            if (arguments[0] != Family.LOCK) {
+                values.forEach(this::noteValue);
+            }
+        } else if (method.equals("value")) {
+            noteValue(result);
+        } else if (method.equals("seek") || method.equals("next")) {
+            cursorMoves++;
+        }
+        return switch (result) {
+            case EngineSnapshot snapshot -> counting(EngineSnapshot.class, snapshot);
+            case Cursor cursor when arguments[0] != Family.LOCK -> counting(Cursor.class, cursor);
+            case null, default -> result;
+        };
+    }
+
+    private void noteValue(Object value) {
+        if (value instanceof ByteSlice bytes && bytes.toUtf8().contains(MARK)) {
+            rowsRead++;
+        }
+    }
+}
