@@ -9,6 +9,7 @@ import io.quorate.region.format.WriteRecord;
 import io.quorate.region.layout.NewestSection;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,9 @@ final class AssumedCommits {
         return newest;
     }
 
+    /// Unlike `List.of()`, the empty list of `Collections` allocates no iterator.
     private List<EngineBatch.Write> of(ByteSlice key) {
-        return writes.isEmpty() ? List.of() : writes.getOrDefault(key, List.of());
+        List<EngineBatch.Write> found = writes.isEmpty() ? null : writes.get(key);
+        return found == null ? Collections.emptyList() : found;
     }
 }

@@ -47,7 +47,8 @@ public record KeyLocks(ByteSlice key, List<LockRecord> stored, List<LockRecord> 
 
     /// The prewritten PUT or DELETE, if there is one: its transaction may be committed already.
     public @Nullable LockRecord pendingWrite() {
-        for (LockRecord lock : stored) {
+        for (int i = 0; i < stored.size(); i++) {
+            LockRecord lock = stored.get(i);
             if (lock.kind() == LockKind.PUT || lock.kind() == LockKind.DELETE) {
                 return lock;
             }
@@ -56,9 +57,9 @@ public record KeyLocks(ByteSlice key, List<LockRecord> stored, List<LockRecord> 
     }
 
     private static @Nullable LockRecord find(List<LockRecord> locks, Timestamp start) {
-        for (LockRecord lock : locks) {
-            if (lock.belongsTo(start)) {
-                return lock;
+        for (int i = 0; i < locks.size(); i++) {
+            if (locks.get(i).belongsTo(start)) {
+                return locks.get(i);
             }
         }
         return null;

@@ -44,6 +44,9 @@ final class KeyOrder {
 
     /// The write of a key; [WriteLog#NONE] if there is none.
     int get(ByteSlice key) {
+        if (size == 0) {
+            return WriteLog.NONE;
+        }
         Place place = find(key);
         return place.isFound() ? leaves.get(place.leaf()).writes[place.slot()] : WriteLog.NONE;
     }

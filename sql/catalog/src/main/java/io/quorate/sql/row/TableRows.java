@@ -389,7 +389,7 @@ public final class TableRows {
         ByteWriter out = new ByteWriter(32);
         out.putByte(ROW_VERSION);
         writeIncluded(records, row, out);
-        return out.toSlice();
+        return out.intoSlice();
     }
 
     /// Decodes a [record][IndexRecords] into a row whose other columns are NULL.

@@ -27,7 +27,9 @@ public record Configuration(long oid, String name, Map<TokenType, List<Dictionar
     /// The lexeme of a token. It is empty for a stop word, which takes a position, and null for a token that takes none.
     public @Nullable String lexize(TokenType type, String token) {
         String word = token;
-        for (Dictionary dictionary : dictionaries(type)) {
+        List<Dictionary> dictionaries = dictionaries(type);
+        for (int i = 0; i < dictionaries.size(); i++) {
+            Dictionary dictionary = dictionaries.get(i);
             word = dictionary.lexize(word);
             if (!dictionary.isFilter()) {
                 return word;

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.dml;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class RowWriter implements TableWriter {
     private static final int SHOWN_VALUE_MAX = 64;
 
+    /// The buffers of a longer row are not kept, since no memory limit counts them.
+    private static final int BUFFER_BYTES_MAX = 4 << 10;
+
     private final TableRows rows;
     private final TableDescriptor table;
     private final List<PlanNode.NamedCheck> checks;
@@ -45,6 +49,10 @@ final class RowWriter implements TableWriter {
     private final EntryWriter entries;
     private final SecondaryIndexWriter[] indexes;
     private final Consumer<ByteSlice> freedKeys;
+
+    // The buffers in which each new row, and each of its columns, is encoded.
+    private final ByteWriter encodedRow = new ByteWriter(64);
+    private final ByteWriter encodedColumn = new ByteWriter(32);
 
     /// Null unless the table is published.
     private final @Nullable TableCapture capture;
@@ -306,7 +314,12 @@ final class RowWriter implements TableWriter {
 
     /// Encodes a row that is being written, and sets its system columns for RETURNING.
     private ByteSlice newVersion(ByteSlice key, @Nullable Object[] row) {
-        ByteSlice value = rows.rowValue(row, writerId(rows.readsSystemColumns()));
+        long writer = writerId(rows.readsSystemColumns());
+        ByteSlice value = rows.rowValue(row, writer, encodedRow, encodedColumn);
+        if (value.length() > BUFFER_BYTES_MAX) {
+            encodedRow.reset(64);
+            encodedColumn.reset(32);
+        }
         rows.setSystemColumns(key, value, row);
         return value;
     }

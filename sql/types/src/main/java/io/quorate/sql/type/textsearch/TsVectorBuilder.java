@@ -45,7 +45,11 @@ public final class TsVectorBuilder {
         sorted.sort(Comparator.comparing(entry -> entry.lexeme));
         TsVector.Appender out = new TsVector.Appender();
         for (Entry entry : sorted) {
-            out.append(entry.lexeme, Arrays.copyOf(entry.packed, entry.count));
+            out.append(
+                    entry.lexeme,
+                    entry.count == entry.packed.length
+                            ? entry.packed
+                            : Arrays.copyOf(entry.packed, entry.count));
         }
         return out.finish();
     }
@@ -89,7 +93,7 @@ public final class TsVectorBuilder {
             } else if (at < countMax) {
                 count = Math.min(count + 1, countMax);
                 if (count > packed.length) {
-                    packed = Arrays.copyOf(packed, 2 * count);
+                    packed = Arrays.copyOf(packed, 2 * count - 1);
                 }
                 System.arraycopy(packed, at, packed, at + 1, count - 1 - at);
                 packed[at] = added;
