@@ -21,8 +21,11 @@ public final class LockedVersions {
     /// By user key, the oldest first. Guarded by `lock`.
     private final LinkedHashMap<ByteSlice, Kept> rows = new LinkedHashMap<>();
 
-    /// Written under `lock`.
-    private volatile long bytes;
+    /// Guarded by `lock`.
+    private long bytes;
+
+    /// Spares most commits the lock. Written under it.
+    private volatile boolean isEmpty = true;
 
     /// Identifies one leader's term with unchanged boundaries.
     static final class Owner {}
@@ -42,11 +45,11 @@ public final class LockedVersions {
         lock.lock();
         try {
             Kept before = rows.put(ownKey, kept);
-            long sum = bytes + size - (before == null ? 0 : before.bytes());
-            while (sum > bytesMax) {
-                sum -= rows.pollFirstEntry().getValue().bytes();
+            bytes += size - (before == null ? 0 : before.bytes());
+            while (bytes > bytesMax) {
+                bytes -= rows.pollFirstEntry().getValue().bytes();
             }
-            bytes = sum;
+            isEmpty = rows.isEmpty();
         } finally {
             lock.unlock();
         }
@@ -55,7 +58,7 @@ public final class LockedVersions {
     /// Removes the row of a key. Returns its entry if this owner has kept it, and otherwise null.
     @SuppressWarnings("ReferenceEquality")
     @Nullable ByteSlice take(Owner owner, ByteSlice key) {
-        if (bytes == 0) {
+        if (isEmpty) {
             return null;
         }
         lock.lock();
@@ -64,7 +67,8 @@ public final class LockedVersions {
             if (kept == null) {
                 return null;
             }
-            bytes = bytes - kept.bytes();
+            bytes -= kept.bytes();
+            isEmpty = rows.isEmpty();
             return kept.owner() == owner ? kept.entry() : null;
         } finally {
             lock.unlock();
