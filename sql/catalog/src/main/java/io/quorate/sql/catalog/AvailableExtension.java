@@ -261,6 +261,8 @@ public enum AvailableExtension {
                     .flatMap(each -> each.functions.stream().map(name -> Map.entry(name, each)))
                     .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
+    private static final List<String> FUNCTION_NAMES = List.copyOf(BY_FUNCTION.keySet());
+
     private final String sqlName;
     private final String version;
     private final String comment;
@@ -399,7 +401,7 @@ public enum AvailableExtension {
 
     /// False if the text certainly calls no function of an extension.
     public static boolean mayBeCalledIn(String sql) {
-        return BY_FUNCTION.keySet().stream().anyMatch(sql::contains);
+        return FUNCTION_NAMES.stream().anyMatch(sql::contains);
     }
 
     /// The name of the schema that an extension is installed in.

@@ -30,6 +30,17 @@ public final class RecordCopy<R extends Record> {
                 }
             };
 
+    /// By the class of a method reference, the method that describes it.
+    private static final ClassValue<Method> DESCRIBERS =
+            new ClassValue<>() {
+                @Override
+                protected Method computeValue(Class<?> type) {
+                    Method describe = reflect(() -> type.getDeclaredMethod("writeReplace"));
+                    describe.setAccessible(true);
+                    return describe;
+                }
+            };
+
     private final Class<R> type;
     private final Layout layout;
     private final @Nullable Object[] values;
@@ -49,10 +60,17 @@ public final class RecordCopy<R extends Record> {
     private RecordCopy(Class<R> type, R record) {
         this.type = type;
         this.layout = LAYOUTS.get(type);
-        this.values =
-                layout.accessors().stream()
-                        .map(each -> reflect(() -> each.invoke(record)))
-                        .toArray();
+        this.values = reflect(() -> componentsOf(record, layout.accessors()));
+    }
+
+    private static @Nullable Object[] componentsOf(Record record, List<Method> accessors)
+            throws ReflectiveOperationException {
+        Object[] noArguments = {};
+        @Nullable Object[] components = new Object[accessors.size()];
+        for (int i = 0; i < components.length; i++) {
+            components[i] = accessors.get(i).invoke(record, noArguments);
+        }
+        return components;
     }
 
     @SuppressWarnings("unchecked") // Records are final.
@@ -88,8 +106,7 @@ public final class RecordCopy<R extends Record> {
     }
 
     private static String nameOf(Accessor<?, ?> accessor) throws ReflectiveOperationException {
-        Method describe = accessor.getClass().getDeclaredMethod("writeReplace");
-        describe.setAccessible(true);
+        Method describe = DESCRIBERS.get(accessor.getClass());
         return ((SerializedLambda) describe.invoke(accessor)).getImplMethodName();
     }
 
