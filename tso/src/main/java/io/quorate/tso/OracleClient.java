@@ -37,7 +37,7 @@ final class OracleClient implements TimestampOracle, OracleContact {
     private final SpareTimestamps spares;
     private final SharedRounds<Drawn> rounds;
 
-    /// The greatest value this node was given, without the spares that are left.
+    /// The greatest value this node was given or told of, without the spares that are left.
     private final AtomicLong last = new AtomicLong();
 
     OracleClient(Env env, OracleChannel channel) {
@@ -85,6 +85,11 @@ final class OracleClient implements TimestampOracle, OracleContact {
     @Override
     public Timestamp lastSeen() {
         return new Timestamp(last.get());
+    }
+
+    @Override
+    public void noteSeen(Timestamp issued) {
+        last.accumulateAndGet(issued.value(), Math::max);
     }
 
     @Override

@@ -178,6 +178,13 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public void renewSnapshot() {
+        if (lifetime.hasStarted() || snapshots.isStartDeferred()) {
+            beginStatement();
+        }
+    }
+
+    @Override
     public void restartStatement() {
         restartFrom(statement().visibleWrites().start());
     }

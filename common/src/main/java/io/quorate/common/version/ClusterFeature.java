@@ -21,6 +21,10 @@ public enum ClusterFeature {
     ROW_MOVES(6, "a deletion that says where its row has moved"),
     TIMED_READ_LOCKS(6, "a lock of a reader for which schema changes wait"),
     LOCK_RELEASES(6, "a report that a transaction has released row locks"),
+    LOCK_NEWS(
+            6,
+            "a lock message that names the newest schema version, or that the host sends unasked"),
+    TIMED_ANNOUNCEMENTS(6, "an announcement of a schema version that carries timestamps"),
     ;
 
     private final int since;

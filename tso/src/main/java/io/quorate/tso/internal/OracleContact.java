@@ -22,6 +22,10 @@ public interface OracleContact {
         return _ -> {};
     }
 
+    /// Raises [TimestampOracle#lastSeen] to a timestamp that the oracle gave to another node or
+    /// service. A computed commit timestamp is no such timestamp.
+    default void noteSeen(Timestamp issued) {}
+
     /// False if this node may be cut off. It then asks the oracle before it sends a commit, so that the commit fails for certain
     /// instead of having an unknown outcome.
     default boolean answeredLately() {

@@ -27,6 +27,12 @@ public interface InternalTransaction {
     /// Replaces the running statement by a new one, which at READ COMMITTED has a new snapshot.
     TxnStatement beginStatement();
 
+    /// As [#beginStatement], but a transaction that has neither started nor read stays as it is.
+    /// Its first snapshot is drawn later anyway.
+    default void renewSnapshot() {
+        beginStatement();
+    }
+
     /// Takes back the writes of the running statement, and begins a new one. The locks stay.
     void restartStatement();
 

@@ -6,11 +6,13 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.host.LockHost;
 import io.quorate.sql.lock.host.SingleNodeAuthority;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.node.LockClient;
+import io.quorate.sql.lock.rpc.LockNews;
 import io.quorate.sql.lock.rpc.LockSync;
 import io.quorate.sql.lock.rpc.LockSync.Reply;
 import io.quorate.sql.lock.rpc.LockWire;
@@ -81,12 +83,14 @@ public final class ClusterLocks {
         env.network().serve(LockWire.BLOCKERS, (_, question) -> blockersHere(question));
         env.network().serve(LockWire.LIST, (_, _) -> listHere());
         env.network().listen(LockWire.WAKE, (_, space) -> client(space).wake());
+        env.network()
+                .listen(LockWire.NEWS, (_, news) -> client(news.space()).receive(news.reply()));
         waitGraph.identifyWaiters(this::waiterOf);
     }
 
     private Part newPart(LockSpace space) {
         return new Part(
-                new LockHost(space, env, authority, node -> wake(node, space)),
+                new LockHost(space, env, authority, this::tell),
                 new LockClient(env, space, this::report));
     }
 
@@ -259,11 +263,13 @@ public final class ClusterLocks {
                 : new Reply.NotHost();
     }
 
-    private void wake(NodeId node, LockSpace space) {
+    private void tell(NodeId node, LockNews news) {
         if (node.equals(env.node())) {
-            client(space).wake();
+            client(news.space()).receive(news.reply());
+        } else if (ClusterFeature.LOCK_NEWS.isActive(env)) {
+            Priority.SYSTEM.run(() -> env.network().send(node, LockWire.NEWS, news));
         } else {
-            Priority.SYSTEM.run(() -> env.network().send(node, LockWire.WAKE, space));
+            Priority.SYSTEM.run(() -> env.network().send(node, LockWire.WAKE, news.space()));
         }
     }
 

@@ -8,6 +8,7 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.SchemaHint;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.lock.node.LocalClaim;
 import io.quorate.sql.lock.node.LocalClaim.Outcome;
@@ -15,6 +16,7 @@ import io.quorate.sql.lock.node.LockClient;
 import io.quorate.sql.lock.node.LockLease;
 import io.quorate.sql.lock.xid.TransactionId;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.WaitGraph.Waiter;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayDeque;
@@ -71,6 +73,9 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     /// Where the innermost statement that may run again began; null if none runs.
     private @Nullable StatementMark restartPoint;
+
+    /// See [#reserve]; null if the transaction expects no lock.
+    private LockTag.@Nullable CatalogObject reserved;
 
     private volatile Timestamp commitLimit = Timestamp.ZERO;
     private long waits;
@@ -240,6 +245,15 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// The same for locks of different modes, in the map's order.
     public void lockAll(Map<LockTag, TableLockMode> modes, Scope scope) {
         tryInOrder(modes, scope).forEach(key -> lock(key.tag(), key.mode(), scope));
+    }
+
+    /// Declares that the transaction will need an exclusive lock for short moments. Its other
+    /// requests to the host then try to reserve that lock for the node, which delays no other
+    /// session by more than the host's recall.
+    public void reserve(LockTag.CatalogObject tag) {
+        if (ClusterFeature.LOCK_NEWS.isActive(cluster.env())) {
+            reserved = tag;
+        }
     }
 
     /// Takes locks up to the first that is contended, and returns the rest.
@@ -466,6 +480,37 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         cluster.oracle().next();
     }
 
+    /// Makes the node's last timestamp later than all that any node had drawn when [#waits] had
+    /// that value. Asks the oracle only if the host has decided no request of the session since.
+    public void passTimestampsBefore(long earlierWaits) {
+        Timestamp hostTime = cluster.client(LockSpace.TABLES).hostTime();
+        OracleContact.of(cluster.oracle()).noteSeen(hostTime);
+        if (waits == earlierWaits || cluster.oracle().lastSeen().isBefore(hostTime)) {
+            cluster.oracle().next();
+        }
+    }
+
+    /// Covers the schema versions that earlier holders of the session's locks have committed.
+    public SchemaHint schemaHint() {
+        return cluster.client(LockSpace.TABLES).schema();
+    }
+
+    /// Passes a hint on to the later holders of the session's locks.
+    public void noteSchema(SchemaHint hint) {
+        cluster.client(LockSpace.TABLES).noteSchema(hint);
+    }
+
+    /// Tells later holders that the commit of a schema version has failed. Its outcome may be
+    /// unknown, or it may have met a version of which the hint does not know.
+    public void noteFailedSchemaCommit() {
+        LockClient client = cluster.client(LockSpace.TABLES);
+        LockLease lease = client.lease();
+        // The host accounts for a lease that it has revoked.
+        if (lease != null) {
+            client.noteSchema(SchemaHint.uncertain(lease.until()));
+        }
+    }
+
     /// How many requests went to the host. Only such a request can have waited for a schema change.
     public long waits() {
         return waits;
@@ -511,7 +556,12 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     private LocalClaim request(LockTag tag, TableLockMode mode, Claim.State state) {
         LocalClaim claim = cluster.client(tag.space()).request(this, tag, mode, state);
-        waits += claim.isLocal() ? 0 : 1;
+        if (!claim.isLocal()) {
+            waits++;
+            if (reserved != null && tag.space() == reserved.space()) {
+                cluster.client(tag.space()).reserve(reserved);
+            }
+        }
         return claim;
     }
 
@@ -731,6 +781,10 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     public void endTransaction() {
         ofStatement.clear();
         transaction = null;
+        if (reserved != null) {
+            cluster.client(reserved.space()).unreserve(reserved);
+            reserved = null;
+        }
         rollbackTo(0);
     }
 
@@ -781,7 +835,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         for (LockSpace space : LockSpace.values()) {
             List<LocalClaim> inSpace = new ArrayList<>();
             for (LocalClaim claim : claims) {
-                if (claim.tag().space() == space) {
+                if (claim.tag().space() == space && (undecided != null || !putBack(claim))) {
                     inSpace.add(claim);
                 }
             }
@@ -794,6 +848,13 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
                 cluster.client(space).releaseAfter(inSpace, undecided);
             }
         }
+    }
+
+    /// Keeps a lock as the node's reservation, if it is one.
+    private boolean putBack(LocalClaim claim) {
+        return reserved != null
+                && reserved.equals(claim.tag())
+                && cluster.client(reserved.space()).putBack(claim);
     }
 
     private Fence fenceOf(LocalClaim claim) {

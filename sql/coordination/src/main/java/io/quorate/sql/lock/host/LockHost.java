@@ -4,6 +4,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Slack;
 import io.quorate.sql.lock.model.LockSpace;
+import io.quorate.sql.lock.rpc.LockNews;
 import io.quorate.sql.lock.rpc.LockSync;
 import io.quorate.sql.lock.rpc.LockSync.Reply;
 import io.quorate.tso.api.LockAuthority;
@@ -16,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ public final class LockHost {
     private final LockSpace space;
     private final Env env;
     private final LockAuthority authority;
-    private final Consumer<NodeId> wake;
+    private final BiConsumer<NodeId, LockNews> tell;
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicBoolean isRemoving = new AtomicBoolean();
 
@@ -39,12 +40,13 @@ public final class LockHost {
     /// @param endedBy no transaction commits after this under any other lease that has been granted
     public record Leases(List<Lease> current, Timestamp endedBy) {}
 
-    /// @param wake tells a node to report soon
-    public LockHost(LockSpace space, Env env, LockAuthority authority, Consumer<NodeId> wake) {
+    /// @param tell sends news to a node, without waiting
+    public LockHost(
+            LockSpace space, Env env, LockAuthority authority, BiConsumer<NodeId, LockNews> tell) {
         this.space = space;
         this.env = env;
         this.authority = authority;
-        this.wake = wake;
+        this.tell = tell;
     }
 
     /// The leases that were granted before this call. Null if this node is not the host, or is just granting one.
@@ -67,7 +69,8 @@ public final class LockHost {
                             0,
                             0,
                             LockSync.Intent.PROCEED,
-                            Map.of());
+                            Map.of(),
+                            null);
             List<Long> ending = update(current, locks -> locks.endLeases(waiting, now(reading)));
             if (!ending.isEmpty() && authority.change(reading.term(), List.of(), ending) != null) {
                 update(
@@ -100,7 +103,7 @@ public final class LockHost {
             Lease lease = new Lease(reading.time().value(), from, space.code());
             return authority.change(reading.term(), List.of(lease), List.of()) == null
                     ? new Reply.NotHost()
-                    : update(current, locks -> locks.join(lease, now(reading)));
+                    : update(current, locks -> locks.join(lease, sync, now(reading)));
         }
         List<Long> ending = update(current, locks -> locks.endLeases(sync, now(reading)));
         boolean isSlow = Slack.nanos(env) > 0;
@@ -175,15 +178,15 @@ public final class LockHost {
 
     private <T> T update(LockTable locks, Function<LockTable, T> change) {
         T result;
-        List<NodeId> nodes;
+        Map<NodeId, LockNews> news;
         lock.lock();
         try {
             result = change.apply(locks);
-            nodes = locks.takeNodesToWake();
+            news = locks.takeNews();
         } finally {
             lock.unlock();
         }
-        nodes.forEach(wake);
+        news.forEach(tell);
         return result;
     }
 }

@@ -65,6 +65,10 @@ final class LockQueue {
             return (request.awaitedModes() & mode().bit()) != 0 && !hasSessionOf(request);
         }
 
+        boolean isReservation() {
+            return claim.session() == Claim.RESERVED;
+        }
+
         private boolean isObserver() {
             return claim.state() == State.OBSERVING;
         }
@@ -120,6 +124,12 @@ final class LockQueue {
 
     List<Entry> waiters() {
         return waiters;
+    }
+
+    /// The member that holds this lock as a reservation; null if none does. A reservation is exclusive.
+    @Nullable Member reserver() {
+        Entry holder = holders.size() == 1 ? holders.iterator().next() : null;
+        return holder != null && holder.isReservation() ? holder.member : null;
     }
 
     /// The weak modes that nodes must not grant by themselves.

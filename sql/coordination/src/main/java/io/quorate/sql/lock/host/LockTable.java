@@ -5,6 +5,8 @@ import io.quorate.sql.lock.host.LockQueue.Entry;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.SchemaHint;
+import io.quorate.sql.lock.rpc.LockNews;
 import io.quorate.sql.lock.rpc.LockSync;
 import io.quorate.sql.lock.rpc.LockSync.Marks;
 import io.quorate.sql.lock.rpc.LockSync.Reply;
@@ -20,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /// The locks of one space during one term of the host. A pure state machine: its owner supplies time, replication and
 /// mutual exclusion.
@@ -46,7 +47,10 @@ final class LockTable {
     private final Map<LockTag, LockQueue> queues = new HashMap<>();
     private final Set<LockQueue> contended = new LinkedHashSet<>();
     private final Map<LockTag, Integer> marks = new LinkedHashMap<>();
-    private final Set<NodeId> toWake = new TreeSet<>();
+
+    /// The members for which there is news.
+    private final Set<Member> toWake = new LinkedHashSet<>();
+
     private long marksVersion = 1;
 
     /// The last version that added a mode to a mark.
@@ -56,6 +60,12 @@ final class LockTable {
 
     /// No transaction commits after this under a lease that is no longer a member.
     private Timestamp endedBy;
+
+    /// The latest timestamp that was drawn for a report.
+    private Timestamp latest;
+
+    /// What the nodes have reported in this term.
+    private SchemaHint schema = SchemaHint.NONE;
 
     /// A moment by the oracle and by the host's clock.
     ///
@@ -67,12 +77,13 @@ final class LockTable {
         this.space = space;
         this.term = term;
         endedBy = term == 1 ? Timestamp.ZERO : now.time();
+        latest = now.time();
         for (Lease lease : inherited) {
             if (lease.space() == space.code()) {
                 Member member = new Member(lease);
                 renew(member, now);
                 members.put(lease.id(), member);
-                toWake.add(lease.node());
+                toWake.add(member);
             }
         }
     }
@@ -87,14 +98,14 @@ final class LockTable {
     }
 
     /// Admits a lease that has been replicated.
-    Reply join(Lease lease, Now now) {
+    Reply join(Lease lease, LockSync sync, Now now) {
         Member member = new Member(lease);
         member.isKnown = true;
         member.marksSeen = marksVersion;
         members.put(lease.id(), member);
         renew(member, now);
         checkMarksComplete();
-        return replyTo(member, 0, now);
+        return replyTo(member, 0, sync.schema() != null, now);
     }
 
     Reply report(LockSync sync, Now now) {
@@ -106,6 +117,9 @@ final class LockTable {
             return new Reply.NewTerm(term);
         }
         renew(member, now);
+        // A report without a hint may release the locks of any commit within its lease.
+        SchemaHint reported = sync.schema();
+        schema = schema.merge(reported != null ? reported : SchemaHint.uncertain(member.until));
         if (sync.sequence() > member.sequence) {
             member.sequence = sync.sequence();
             boolean unblocksAll = !member.isKnown || member.marksSeen < marksWidened;
@@ -119,7 +133,7 @@ final class LockTable {
             checkMarksComplete();
             changed.forEach(this::decide);
         }
-        return replyTo(member, sync.marksSeen(), now);
+        return replyTo(member, sync.marksSeen(), reported != null, now);
     }
 
     /// Marks the leases that should be removed in view of a report, and returns them.
@@ -158,6 +172,7 @@ final class LockTable {
         for (long lease : leases) {
             Member member = members.remove(lease);
             if (member != null) {
+                toWake.remove(member);
                 for (LockTag tag : List.copyOf(member.entries.keySet())) {
                     changed.add(replace(member, tag, List.of()));
                 }
@@ -167,7 +182,7 @@ final class LockTable {
         changed.forEach(this::decide);
     }
 
-    /// Whom a session waits for; empty if it does not wait, or only for nodes to report.
+    /// Whom a session waits for; empty if it does not wait, or only for nodes to report or to give up a reservation.
     List<Blocker> blockersOf(int session, boolean wholeQueue) {
         Set<Blocker> blockers = new LinkedHashSet<>();
         for (LockQueue queue : contended) {
@@ -175,6 +190,7 @@ final class LockTable {
                 if (request.claim.session() == session && !isSuperseded(request.member)) {
                     queue.holdersAgainst(request).stream()
                             .filter(holder -> !isSuperseded(holder.member))
+                            .filter(holder -> !holder.isReservation())
                             .forEach(holder -> blockers.add(blockerOf(holder, request)));
                     queue.requestsAgainst(request, wholeQueue).stream()
                             .filter(ahead -> !isSuperseded(ahead.member))
@@ -195,11 +211,21 @@ final class LockTable {
                 : new Blocker.Holder(session);
     }
 
-    /// The nodes for which there is news since the last call.
-    List<NodeId> takeNodesToWake() {
-        List<NodeId> nodes = List.copyOf(toWake);
+    /// Returns the news that has arisen since the last call, for the newest lease of each node.
+    Map<NodeId, LockNews> takeNews() {
+        if (toWake.isEmpty()) {
+            return Map.of();
+        }
+        Map<NodeId, LockNews> news = new TreeMap<>();
+        for (Member member : members.values()) {
+            if (toWake.contains(member)) {
+                news.put(
+                        member.lease.node(),
+                        new LockNews(space, stateFor(member, member.marksSeen, true, latest)));
+            }
+        }
         toWake.clear();
-        return nodes;
+        return news;
     }
 
     private void renew(Member member, Now now) {
@@ -207,14 +233,25 @@ final class LockTable {
         member.until = Timestamp.max(member.until, until);
         member.renewedNanos = now.nanos();
         member.isSuspected = false;
+        latest = Timestamp.max(latest, now.time());
     }
 
-    private Reply replyTo(Member member, long marksSeen, Now now) {
-        toWake.remove(member.lease.node());
+    private Reply replyTo(Member member, long marksSeen, boolean withHint, Now now) {
+        toWake.remove(member);
+        return stateFor(member, marksSeen, withHint, now.time());
+    }
+
+    /// The hint also covers the commits under leases that were revoked, or of an earlier term.
+    private Reply.Renewed stateFor(Member member, long marksSeen, boolean withHint, Timestamp now) {
+        List<LockTag> recalled =
+                contended.stream()
+                        .filter(queue -> member.equals(queue.reserver()))
+                        .map(queue -> queue.tag)
+                        .toList();
         return new Reply.Renewed(
                 member.lease.id(),
                 term,
-                now.time(),
+                now,
                 member.until,
                 marksSeen == marksVersion
                         ? null
@@ -222,8 +259,10 @@ final class LockTable {
                                 marksVersion,
                                 areMarksComplete,
                                 Collections.unmodifiableMap(new LinkedHashMap<>(marks))),
-                member.marksSeen < marksWidened,
-                List.copyOf(member.decisions.values()));
+                !member.isKnown || member.marksSeen < marksWidened,
+                List.copyOf(member.decisions.values()),
+                withHint ? schema.merge(SchemaHint.uncertain(endedBy)) : null,
+                recalled.isEmpty() ? null : recalled);
     }
 
     /// Makes `claims` all that a member has on a tag.
@@ -268,13 +307,17 @@ final class LockTable {
         if (members.values().stream().allMatch(member -> member.isKnown)) {
             boolean isMarkSeen =
                     members.values().stream().allMatch(each -> each.marksSeen >= queue.markedAt);
-            hasPassedReader = queue.decide(isMarkSeen, member -> toWake.add(member.lease.node()));
+            hasPassedReader = queue.decide(isMarkSeen, toWake::add);
             updateMark(queue);
         }
         if (queue.waiters().isEmpty()) {
             contended.remove(queue);
         } else {
             contended.add(queue);
+            Member reserver = queue.reserver();
+            if (reserver != null) {
+                toWake.add(reserver);
+            }
         }
         if (queue.isEmpty()) {
             queues.remove(queue.tag);
@@ -324,6 +367,6 @@ final class LockTable {
     }
 
     private void wakeAll() {
-        members.values().forEach(member -> toWake.add(member.lease.node()));
+        toWake.addAll(members.values());
     }
 }

@@ -5,8 +5,12 @@ import io.quorate.common.codec.Fixed;
 /// One session's hold on a lock, or its request for it, as its node reports it.
 ///
 /// @param id unique within the node's lease
-/// @param session its process id
+/// @param session its process id, or [#RESERVED]
 public record Claim(long id, @Fixed int session, TableLockMode mode, State state) {
+    /// The session of a *reservation*: a lock that the node holds for its sessions, and gives up
+    /// when another request waits for it.
+    public static final int RESERVED = -1;
+
     /// The ordinals are sent between nodes.
     public enum State {
         HELD,

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// A session's hold on a lock, or its request for it. The mutable fields are guarded by the mutex of [NodeClaims].
 public final class LocalClaim {
     final long id;
-    final Owner owner;
+
+    /// Changes only while the claim is a reservation.
+    volatile Owner owner;
+
     Claim.State state;
 
     /// Whether the host has to know of it.
@@ -78,7 +81,7 @@ public final class LocalClaim {
         return Check.present(outcome, "only a request to the host has an outcome");
     }
 
-    Claim reported() {
-        return new Claim(id, owner.processId(), mode, state);
+    Claim reported(boolean isReservation) {
+        return new Claim(id, isReservation ? Claim.RESERVED : owner.processId(), mode, state);
     }
 }

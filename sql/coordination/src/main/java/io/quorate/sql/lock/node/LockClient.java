@@ -10,10 +10,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.internal.Cadence;
 import io.quorate.common.internal.Periodic;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.SchemaHint;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.lock.rpc.LockSync;
 import io.quorate.tso.api.Timestamp;
@@ -49,7 +51,7 @@ public final class LockClient {
     private final Function<LockSync, LockSync.Reply> host;
     private final NodeClaims claims;
     private final LongAdder requests;
-    private final Mailbox<Boolean> wakeups = new Mailbox<>();
+    private final Mailbox<Wakeup> wakeups = new Mailbox<>();
 
     /// The last report, and whether the host answered it.
     private final AtomicReference<Promise<Boolean>> round =
@@ -58,6 +60,13 @@ public final class LockClient {
     private final Periodic leaseWatch;
     private volatile long answeredNanos;
     private volatile boolean stopped;
+
+    private enum Wakeup {
+        /// The host has news, which only a report can fetch.
+        FETCH,
+        /// The node has changes for the host, unless a session has reported them meanwhile.
+        SEND
+    }
 
     /// @param host sends a report; no answer counts as [LockSync.Reply.NotHost]
     public LockClient(Env env, LockSpace space, Function<LockSync, LockSync.Reply> host) {
@@ -97,7 +106,57 @@ public final class LockClient {
 
     /// The host has news.
     public void wake() {
-        wakeups.post(true);
+        wakeups.post(Wakeup.FETCH);
+    }
+
+    /// Takes what the host has sent unasked. Does not block.
+    public void receive(LockSync.Reply.Renewed news) {
+        if (claims.receive(news)) {
+            sendChangesSoon();
+        } else {
+            wake();
+        }
+    }
+
+    private void sendChangesSoon() {
+        if (hasChanges()) {
+            wakeups.post(Wakeup.SEND);
+        }
+    }
+
+    private boolean hasChanges() {
+        return !claims.isReported(claims.changes());
+    }
+
+    /// Lets the next report try to reserve an exclusive lock for this node's sessions. Their
+    /// requests for it then need no report, until another request makes the host recall it.
+    public void reserve(LockTag.CatalogObject tag) {
+        claims.reserve(tag);
+    }
+
+    /// Makes a session's claim an idle reservation again. False if it has to be released.
+    public boolean putBack(LocalClaim claim) {
+        return claims.putBack(claim);
+    }
+
+    /// Gives up an idle reservation with the next report.
+    public void unreserve(LockTag tag) {
+        claims.unreserve(tag);
+    }
+
+    /// Covers the commits of all earlier holders of the locks that this node has been granted.
+    public SchemaHint schema() {
+        return claims.schema();
+    }
+
+    /// Adds to the hint of all later reports.
+    public void noteSchema(SchemaHint hint) {
+        claims.noteSchema(hint);
+    }
+
+    /// A timestamp of the oracle that was drawn after each request that the host has decided.
+    public Timestamp hostTime() {
+        return claims.hostTime();
     }
 
     /// A granted lock, or a request that goes out with the next report.
@@ -254,7 +313,8 @@ public final class LockClient {
         }
         boolean isAnswered = false;
         try {
-            NodeClaims.Report report = claims.begin(isAwaited);
+            NodeClaims.Report report =
+                    claims.begin(isAwaited, ClusterFeature.LOCK_NEWS.isActive(env));
             LockSync.Reply reply = new LockSync.Reply.NotHost();
             try {
                 reply = host.apply(report.sync());
@@ -267,8 +327,8 @@ public final class LockClient {
             }
             mine.complete(isAnswered);
         }
-        if (isAnswered && !claims.isReported(claims.changes())) {
-            wake();
+        if (isAnswered) {
+            sendChangesSoon();
         }
         return isAnswered;
     }
@@ -278,15 +338,24 @@ public final class LockClient {
     }
 
     private void keepLease() {
-        List<Boolean> woken = new ArrayList<>();
         while (!stopped) {
-            woken.clear();
             env.tasks().attempt("lock-lease", this::renew);
             boolean isAnswered = !Boolean.FALSE.equals(lastRound().peek());
             long pauseNanos =
                     isAnswered ? Cadence.pauseNanos(env.clock(), RENEW_NANOS) : RETRY_NANOS;
-            wakeups.drain(env, woken, Integer.MAX_VALUE, pauseNanos);
+            awaitNextReport(env.clock().nanos() + pauseNanos);
         }
+    }
+
+    /// Returns at the deadline, or earlier if there is something to fetch or to send.
+    private void awaitNextReport(long deadlineNanos) {
+        List<Wakeup> woken = new ArrayList<>();
+        do {
+            woken.clear();
+            wakeups.drain(env, woken, Integer.MAX_VALUE, deadlineNanos - env.clock().nanos());
+            // The report in flight may carry the changes.
+            lastRound().await();
+        } while (!woken.isEmpty() && !woken.contains(Wakeup.FETCH) && !hasChanges());
     }
 
     private void renew() {

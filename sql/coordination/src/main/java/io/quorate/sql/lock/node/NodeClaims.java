@@ -1,5 +1,6 @@
 package io.quorate.sql.lock.node;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Clock;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -9,6 +10,7 @@ import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.SchemaHint;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.lock.node.LocalClaim.Outcome;
 import io.quorate.sql.lock.rpc.LockSync;
@@ -36,6 +38,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A weak lock on an unmarked table takes only its session's stripe, and is recorded there. Everything else takes all stripes
 /// and first moves those claims to the main table. So a claim either sees a new mark, or is reported to the host with it.
+///
+/// A *reservation* is an exclusive claim that the host knows as the node's. Sessions take it and put
+/// it back without a report. When the host recalls it, an idle one is dropped, and one in use
+/// becomes an ordinary claim of its session, so that the deadlock detector sees it.
 final class NodeClaims {
     /// Bounds the host's memory and the size of a report.
     private static final int REQUESTS_MAX = 100_000;
@@ -43,6 +49,20 @@ final class NodeClaims {
     private static final int STRIPES = 16;
 
     private static final int MARK_BUCKETS = 1_024;
+
+    /// The owner of an idle reservation.
+    private static final LocalClaim.Owner NOBODY =
+            new LocalClaim.Owner() {
+                @Override
+                public int processId() {
+                    return Claim.RESERVED;
+                }
+
+                @Override
+                public void advisoryLocksLost() {
+                    throw Check.unreachable("an advisory lock is never reserved");
+                }
+            };
 
     private final LockSpace space;
     private final Clock clock;
@@ -54,6 +74,9 @@ final class NodeClaims {
     private final Map<LockTag, Integer> marks = new HashMap<>();
     private final Set<LockWatch> watches = new LinkedHashSet<>();
 
+    /// Idle or in use. Each is among `claims` too.
+    private final Map<LockTag, LocalClaim> reservations = new LinkedHashMap<>();
+
     /// The tags to include in the next report.
     private final Set<LockTag> dirty = new LinkedHashSet<>();
 
@@ -64,6 +87,12 @@ final class NodeClaims {
 
     /// Whether the marks cover every lock granted under other leases.
     private boolean hasMarks;
+
+    /// What this node's sessions and the host have told.
+    private SchemaHint schema = SchemaHint.NONE;
+
+    /// The latest timestamp that the host has sent.
+    private Timestamp hostTime = Timestamp.ZERO;
 
     private long term;
     private long sequence;
@@ -130,6 +159,16 @@ final class NodeClaims {
             if (current == null) {
                 return null;
             }
+            LocalClaim reserved = idleReservation(tag);
+            if (reserved != null) {
+                if (reserved.state == Claim.State.HELD
+                        && reserved.mode() == mode
+                        && wanted != Claim.State.OBSERVING) {
+                    reserved.owner = owner;
+                    return reserved;
+                }
+                drop(reserved);
+            }
             boolean isLocal = isLocal(tag, mode, wanted);
             if (!isLocal && requests >= REQUESTS_MAX) {
                 throw new QuorateException(ErrorCode.OUT_OF_MEMORY, "out of memory for locks")
@@ -149,6 +188,85 @@ final class NodeClaims {
         } finally {
             lock.unlockAll();
         }
+    }
+
+    /// Lets the next report try to reserve a lock, unless this node has a claim on it.
+    void reserve(LockTag.CatalogObject tag) {
+        long id;
+        try (Stripe<FastPath> stripe = lock.lock(0)) {
+            if (claims.containsKey(tag)) {
+                return;
+            }
+            id = stripe.part().nextId();
+        }
+        run(() -> {
+            LockLease current = trustedLease(clock.bootNanos());
+            if (current != null && !claims.containsKey(tag)) {
+                LocalClaim claim =
+                        new LocalClaim(
+                                id,
+                                NOBODY,
+                                tag,
+                                TableLockMode.EXCLUSIVE,
+                                Claim.State.TRYING,
+                                current);
+                claim.isShared = true;
+                insert(claim);
+                reservations.put(tag, claim);
+                requests++;
+                undecided++;
+                dirty.add(tag);
+            }
+        });
+    }
+
+    /// Makes a session's claim an idle reservation again. False if it is an ordinary claim.
+    boolean putBack(LocalClaim claim) {
+        return get(() -> {
+            boolean isReservation = claim.equals(reservations.get(claim.tag()));
+            if (isReservation) {
+                claim.owner = NOBODY;
+            }
+            return isReservation;
+        });
+    }
+
+    /// Drops an idle reservation. The next report is soon enough, since the host can recall it.
+    void unreserve(LockTag tag) {
+        run(() -> {
+            LocalClaim reserved = idleReservation(tag);
+            if (reserved != null) {
+                dropQuietly(reserved);
+            }
+        });
+    }
+
+    private @Nullable LocalClaim idleReservation(LockTag tag) {
+        LocalClaim reserved = reservations.get(tag);
+        return reserved != null && NOBODY.equals(reserved.owner) ? reserved : null;
+    }
+
+    /// Ends a reservation for which a request waits at the host.
+    private void recall(LockTag tag) {
+        LocalClaim idle = idleReservation(tag);
+        if (idle != null) {
+            drop(idle);
+        }
+        reservations.remove(tag);
+        changed(tag);
+    }
+
+    SchemaHint schema() {
+        return peek(() -> schema);
+    }
+
+    /// Adds to the hint of all later reports.
+    void noteSchema(SchemaHint hint) {
+        run(() -> schema = schema.merge(hint));
+    }
+
+    Timestamp hostTime() {
+        return peek(() -> hostTime);
     }
 
     /// Null if the tag is marked, or there is no lease that can be relied on.
@@ -280,6 +398,7 @@ final class NodeClaims {
         return get(() ->
                 claims.values().stream()
                         .flatMap(each -> each.values().stream())
+                        .filter(claim -> !NOBODY.equals(claim.owner))
                         .map(NodeClaims::listed)
                         .toList());
     }
@@ -298,7 +417,8 @@ final class NodeClaims {
     /// Begins the next report. [#finish] must follow before another begins.
     ///
     /// @param isAwaited whether a session needs the lease
-    Report begin(boolean isAwaited) {
+    /// @param withHint whether the host can read a [SchemaHint]
+    Report begin(boolean isAwaited, boolean withHint) {
         return get(() -> {
             LockLease current = lease;
             Map<LockTag, List<Claim>> changed = new LinkedHashMap<>();
@@ -314,7 +434,8 @@ final class NodeClaims {
                             (isAwaited && !hasMarks) || undecided > 0
                                     ? Intent.PROCEED
                                     : Intent.RENEW,
-                            Collections.unmodifiableMap(changed));
+                            Collections.unmodifiableMap(changed),
+                            withHint ? schema : null);
             return new Report(sync, changes, clock.bootNanos());
         });
     }
@@ -323,12 +444,14 @@ final class NodeClaims {
     @Nullable LockSync leave() {
         lockAll();
         try {
+            List.copyOf(reservations.keySet()).forEach(this::recall);
             LockLease current = lease;
             if (current == null || !claims.isEmpty()) {
                 return null;
             }
             loseLease();
-            return new LockSync(space, current.id, term, ++sequence, 0, Intent.LEAVE, Map.of());
+            return new LockSync(
+                    space, current.id, term, ++sequence, 0, Intent.LEAVE, Map.of(), null);
         } finally {
             lock.unlockAll();
         }
@@ -340,7 +463,7 @@ final class NodeClaims {
         for (LocalClaim claim : claims.getOrDefault(tag, Map.of()).values()) {
             claim.isShared |= isMarked(tag, claim.mode());
             if (claim.isShared) {
-                shared.add(claim.reported());
+                shared.add(claim.reported(claim.equals(reservations.get(tag))));
             }
         }
         return Collections.unmodifiableList(shared);
@@ -370,6 +493,18 @@ final class NodeClaims {
         });
     }
 
+    /// Takes what the host has sent unasked. False if only a report can bring the node up to date.
+    boolean receive(Reply.Renewed news) {
+        return get(() -> {
+            LockLease current = trustedLease(clock.bootNanos());
+            boolean isUsable = current != null && current.id == news.lease() && term == news.term();
+            if (isUsable) {
+                apply(news);
+            }
+            return isUsable;
+        });
+    }
+
     /// Ends an advisory lease that was not renewed in time, before the host can. One without claims has nothing to lose, and
     /// on slow disks a new lease is already that old.
     void expireAdvisoryLease() {
@@ -390,21 +525,35 @@ final class NodeClaims {
         current.until = Timestamp.max(current.until, renewed.until());
         current.trustedUntilNanos = report.sentNanos() + space.trustedNanos();
         reported = Math.max(reported, report.changes());
-        Marks newMarks = renewed.marks();
-        if (newMarks != null || !renewed.decisions().isEmpty()) {
-            grants.incrementAndGet();
-        }
-        if (newMarks != null) {
-            adopt(newMarks);
-        }
-        if (renewed.wantsReport() || (isNew && !hasMarks)) {
+        apply(renewed);
+        if (isNew && !hasMarks) {
             changes++;
         }
-        renewed.decisions().forEach(this::decide);
         List.copyOf(lingering.keySet()).stream()
                 .filter(claim ->
                         renewed.now().isAfter(lingering.getOrDefault(claim, Timestamp.MAX)))
                 .forEach(this::drop);
+    }
+
+    /// Replies and news may arrive in any order, so nothing here goes back to an earlier state.
+    private void apply(Reply.Renewed state) {
+        SchemaHint hint = state.schema();
+        schema = schema.merge(hint != null ? hint : SchemaHint.uncertain(state.until()));
+        hostTime = Timestamp.max(hostTime, state.now());
+        Marks newMarks = state.marks();
+        if (newMarks != null || !state.decisions().isEmpty()) {
+            grants.incrementAndGet();
+        }
+        if (newMarks != null && newMarks.version() > marksSeen) {
+            adopt(newMarks);
+        }
+        if (state.wantsReport()) {
+            changes++;
+        }
+        state.decisions().forEach(this::decide);
+        if (state.recalled() != null) {
+            state.recalled().forEach(this::recall);
+        }
     }
 
     private void adopt(Marks newMarks) {
@@ -443,15 +592,20 @@ final class NodeClaims {
             dirty.add(claim.tag());
         } else {
             // It is in nobody's way at the host, so the next report is soon enough.
-            long before = changes;
-            drop(claim);
-            changes = before;
+            dropQuietly(claim);
         }
         claim.outcome()
                 .complete(
                         decision.isGranted()
                                 ? new Outcome.Granted()
                                 : new Outcome.Refused(decision.blockers()));
+    }
+
+    /// Drops a claim without causing a report.
+    private void dropQuietly(LocalClaim claim) {
+        long before = changes;
+        drop(claim);
+        changes = before;
     }
 
     private void drop(LocalClaim claim) {
@@ -462,6 +616,7 @@ final class NodeClaims {
         if (onTag.isEmpty()) {
             claims.remove(claim.tag());
         }
+        reservations.remove(claim.tag(), claim);
         if (!lingering.isEmpty()) {
             lingering.remove(claim);
         }
@@ -489,6 +644,7 @@ final class NodeClaims {
         revokeWatches(_ -> true);
         lease = null;
         claims.clear();
+        reservations.clear();
         marks.clear();
         dirty.clear();
         lingering.clear();

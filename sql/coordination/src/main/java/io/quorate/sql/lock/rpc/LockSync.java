@@ -1,10 +1,12 @@
 package io.quorate.sql.lock.rpc;
 
+import io.quorate.common.codec.Added;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.codec.Tag;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.SchemaHint;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param sequence rises with each report, so that a delayed one is ignored
 /// @param marksSeen the version of the marks whose holders this report and the earlier ones include
 /// @param claims for each tag that changed, all claims that the host has to know
+/// @param schema what the node knows of schema versions; null before cluster version 6
 public record LockSync(
         LockSpace space,
         @Fixed long lease,
@@ -24,7 +27,8 @@ public record LockSync(
         long sequence,
         long marksSeen,
         Intent intent,
-        Map<LockTag, List<Claim>> claims) {
+        Map<LockTag, List<Claim>> claims,
+        @Added(1) @Nullable SchemaHint schema) {
     public static final long NO_LEASE = 0;
 
     /// The ordinals are sent between nodes.
@@ -40,6 +44,8 @@ public record LockSync(
         /// @param now the oracle's time of the renewal
         /// @param marks null if the node has seen this version
         /// @param wantsReport whether a request waits for the node's next report
+        /// @param schema null if the report had none
+        /// @param recalled the node's reservations for which a request waits; null if there is none
         @Tag(1)
         record Renewed(
                 @Fixed long lease,
@@ -48,7 +54,9 @@ public record LockSync(
                 Timestamp until,
                 @Nullable Marks marks,
                 boolean wantsReport,
-                List<Decision> decisions)
+                List<Decision> decisions,
+                @Added(1) @Nullable SchemaHint schema,
+                @Added(2) @Nullable List<LockTag> recalled)
                 implements Reply {}
 
         /// The host is new and needs all claims.

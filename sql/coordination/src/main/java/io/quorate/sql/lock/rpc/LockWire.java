@@ -28,7 +28,10 @@ public final class LockWire {
                     Codecs.versioned(1, LockSync.class),
                     Codecs.versioned(1, Reply.class));
 
-    /// From the host to a node, which should report soon.
+    public static final Topic<LockNews> NEWS =
+            new Topic<>("lock-news", Codecs.versioned(1, LockNews.class));
+
+    /// From the host to a node, which should report soon. [#NEWS] replaces it from cluster version 6.
     public static final Topic<LockSpace> WAKE =
             new Topic<>("lock-wake", Codecs.versioned(1, LockSpace.class));
 

@@ -45,7 +45,7 @@ class NodeClaimsTest {
                             .toList();
             started.await();
             mark(claims, Map.of(TABLE, WEAK.bit()));
-            List<Claim> reported = claims.begin(false).sync().claims().get(TABLE);
+            List<Claim> reported = claims.begin(false, true).sync().claims().get(TABLE);
             for (Thread session : sessions) {
                 session.join();
             }
@@ -53,6 +53,24 @@ class NodeClaimsTest {
             assertThat(reported).extracting(Claim::id).containsAll(granted);
             assertThat(claims.list()).as("one held and one waiting for each session").hasSize(8);
         }
+    }
+
+    @Test
+    void aReplyThatNewsHasOvertakenRemovesNoMark() {
+        NodeClaims claims = new NodeClaims(LockSpace.TABLES, new StoppedClock());
+        mark(claims, Map.of());
+        NodeClaims.Report report = claims.begin(false, true);
+        assertThat(claims.receive(stateOf(1, 3, Map.of(TABLE, WEAK.bit())))).isTrue();
+        claims.finish(report, stateOf(1, 2, Map.of()));
+        assertThat(claims.isContended(TABLE, WEAK)).isTrue();
+    }
+
+    @Test
+    void newsOfAnotherTermRemovesNoMark() {
+        NodeClaims claims = new NodeClaims(LockSpace.TABLES, new StoppedClock());
+        mark(claims, Map.of(TABLE, WEAK.bit()));
+        assertThat(claims.receive(stateOf(2, 9, Map.of()))).isFalse();
+        assertThat(claims.isContended(TABLE, WEAK)).isTrue();
     }
 
     /// Returns the last claim that the node granted by itself.
@@ -70,11 +88,14 @@ class NodeClaimsTest {
     }
 
     private static void mark(NodeClaims claims, Map<LockTag, Integer> modes) {
-        LockSync.Marks marks = new LockSync.Marks(1 + modes.size(), true, modes);
-        claims.finish(
-                claims.begin(true),
-                new LockSync.Reply.Renewed(
-                        1, 1, Timestamp.ZERO, Timestamp.MAX, marks, false, List.of()));
+        claims.finish(claims.begin(true, true), stateOf(1, 1 + modes.size(), modes));
+    }
+
+    private static LockSync.Reply.Renewed stateOf(
+            long term, long version, Map<LockTag, Integer> modes) {
+        LockSync.Marks marks = new LockSync.Marks(version, true, modes);
+        return new LockSync.Reply.Renewed(
+                1, term, Timestamp.ZERO, Timestamp.MAX, marks, false, List.of(), null, null);
     }
 
     private record Session(int processId) implements LocalClaim.Owner {

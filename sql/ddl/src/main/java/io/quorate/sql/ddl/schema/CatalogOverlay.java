@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -8,7 +9,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.store.CatalogEdits;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.catalog.store.CatalogWriter;
-import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -133,9 +133,14 @@ public final class CatalogOverlay {
 
     /// Writes the changes as the version after the base, and returns that version.
     ///
-    /// @param readAt when the base was the newest version
-    NewVersion writeTo(InternalTransaction transaction, Timestamp readAt, int clusterVersion) {
-        edits.writeTo(transaction, base.version() + 1, readAt, clusterVersion);
+    /// @param newest says when the base was the newest version; the commit fails if it no longer is
+    NewVersion writeTo(
+            InternalTransaction transaction, SchemaManager.Newest newest, int clusterVersion) {
+        Check.that(
+                newest.catalog().version() <= base.version(),
+                "a new version follows the newest one");
+        transaction.dependOn(newest.at());
+        edits.writeTo(transaction, base.version() + 1, newest.at(), clusterVersion);
         return new NewVersion(working.withVersion(base.version() + 1), edits);
     }
 }

@@ -1,16 +1,20 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.schema.CatalogOverlay.NewVersion;
+import io.quorate.sql.ddl.schema.SchemaManager.Newest;
+import io.quorate.sql.lock.model.SchemaHint;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Ends a [SchemaTransaction]. Its edits commit together with its rows, as the next version of the catalog.
 ///
-/// 1. It takes the version lock and reads the newest version, say 8. Others may have committed since its last statement, so it
-///    checks its locks and the tables that it wrote against that version.
+/// 1. It takes the version lock and catches up with the newest version, say 8. Others may have
+///    committed since its last statement, so it checks its locks and the tables that it wrote against that version.
 /// 2. It waits until no node has a lease on version 7. Otherwise three versions would be in use at once.
 /// 3. It writes version 9, and the caller commits. If the version lock was lost and another transaction has written version 9 too,
 ///    one of the two fails on the version's row. A block is a version as well, so none can come between the check and the commit.
@@ -27,6 +31,9 @@ public final class SchemaCommit {
 
     /// The version that the commit writes.
     private @Nullable NewVersion result;
+
+    /// Null until that version has committed.
+    private @Nullable Timestamp committedAt;
 
     SchemaCommit(
             SchemaManager manager,
@@ -59,9 +66,10 @@ public final class SchemaCommit {
         InternalTransaction transaction = changes.transaction();
         StorageChanges storageChanges = changes.storageChanges();
         publisher.lockVersion();
+        Newest newest = manager.catchUp(publisher.locks());
         InternalTransaction reader = manager.begin(true);
         try {
-            changes.locks().follow(manager.catalogAt(reader));
+            changes.locks().follow(newest.catalog());
             changes.locks().requireValid();
             // Others may have filled the catalog meanwhile.
             changes.size().requireRoom(manager.sizeOf(overlay.base()));
@@ -74,15 +82,20 @@ public final class SchemaCommit {
             }
             storageChanges.markChangedRows(overlay, publisher.locks());
             publisher.awaitEveryoneAt(overlay.base().version());
-            storageChanges.beforeCommit(overlay.base(), overlay.working(), transaction, reader);
+            storageChanges.beforeCommit(
+                    overlay.base(), overlay.working(), transaction, newest.at(), reader);
             ReferenceCatalog.declareChanges(overlay.base(), overlay.working(), transaction);
-            result =
-                    overlay.writeTo(
-                            transaction,
-                            reader.statement().readTimestamp(),
-                            manager.env().clusterVersion());
+            result = overlay.writeTo(transaction, newest, manager.env().clusterVersion());
         } finally {
             reader.rollback();
+        }
+    }
+
+    /// Notes that the transaction has committed. It still holds all its locks.
+    public void noteCommitted(Timestamp commit) {
+        committedAt = commit;
+        if (result != null) {
+            publisher.locks().noteSchema(SchemaHint.committed(result.catalog().version()));
         }
     }
 
@@ -93,7 +106,11 @@ public final class SchemaCommit {
         NewVersion committed = result;
         if (committed != null) {
             SchemaEvents.recordObjects(manager.env(), overlay.base(), committed.catalog());
-            manager.announce(committed);
+            manager.announce(committed, Check.present(committedAt, "it has committed"));
+            long version = committed.catalog().version();
+            if (manager.leases().isEveryoneAt(version)) {
+                publisher.locks().noteSchema(SchemaHint.reachedEveryone(version));
+            }
             changes.locks().noteCommitted();
             oldCounters.delete(manager.counters(), committed.catalog(), changes.temporary());
         }
@@ -102,6 +119,9 @@ public final class SchemaCommit {
 
     /// After a rollback: others may write again to what was taken over.
     public void afterRollback() {
+        if (result != null) {
+            publisher.locks().noteFailedSchemaCommit();
+        }
         publisher.unlockVersion();
         memory.release();
         changes.locks().tryUnblock();

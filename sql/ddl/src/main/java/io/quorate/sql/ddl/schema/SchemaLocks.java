@@ -109,6 +109,7 @@ public final class SchemaLocks {
         this.overlay = overlay;
         this.writes = writes;
         locks = publisher.locks();
+        publisher.reserveVersion();
     }
 
     /// The error that makes the running DDL statement begin again on the newest catalog.
@@ -135,7 +136,7 @@ public final class SchemaLocks {
         }
         lock(tables, kind.mode());
         if (kind.then() == DdlLock.Then.CHECK_DEPENDENTS) {
-            restartIfOvertaken(footprintOf(tables), manager.reload());
+            restartIfOvertaken(footprintOf(tables), catchUp());
             return Set.of();
         }
         takenOver.forEach(tables::remove);
@@ -150,7 +151,7 @@ public final class SchemaLocks {
         Catalog blocking = publisher.block(tables, blocks);
         restartIfOvertaken(footprintOf(tables), blocking);
         if (!keepsSnapshot) {
-            transaction.beginStatement();
+            transaction.renewSnapshot();
         } else if (needsRows) {
             for (long oid : tables) {
                 requireRowsInSnapshot(Check.present(overlay.base().table(oid), "it is committed"));
@@ -178,7 +179,7 @@ public final class SchemaLocks {
                         .toList();
         long waits = locks.waits();
         lock(committed, mode);
-        Catalog newest = locks.waits() == waits ? manager.catalog() : manager.reload();
+        Catalog newest = locks.waits() == waits ? manager.catalog() : catchUp();
         for (long oid : committed) {
             if (!Objects.equals(definitionIn(overlay.base(), oid), definitionIn(newest, oid))) {
                 throw restart();
@@ -281,8 +282,12 @@ public final class SchemaLocks {
         lock(
                 footprint.tables().stream().filter(oid -> !overlay.hasTable(oid)).toList(),
                 TableLockMode.ACCESS_SHARE);
+        long waits = locks.waits();
         lockObjects(footprint.exclusiveLocks(), footprint.shared());
-        restartIfOvertaken(footprint, manager.reload());
+        // Other nodes may have loaded rows for the statement. Writers here take the node's last
+        // timestamp to be after those.
+        locks.passTimestampsBefore(waits);
+        restartIfOvertaken(footprint, catchUp());
         footprints.add(footprint);
     }
 
@@ -331,6 +336,9 @@ public final class SchemaLocks {
     }
 
     private void lock(Collection<Long> tables, TableLockMode mode) {
+        if (!tables.isEmpty()) {
+            startBeforeWaiting();
+        }
         List<LockTag> tags = tables.stream().map(LockTag::relation).toList();
         if (mode == TableLockMode.ALTER) {
             locks.lockToAlter(tags, this::waitFor);
@@ -374,10 +382,23 @@ public final class SchemaLocks {
         Map<LockTag, TableLockMode> modes = new LinkedHashMap<>();
         exclusive.forEach(name -> modes.put(LockTag.object(name), TableLockMode.EXCLUSIVE));
         shared.forEach(name -> modes.putIfAbsent(LockTag.object(name), TableLockMode.SHARE));
+        startBeforeWaiting();
         locks.lockAll(modes, Scope.TRANSACTION);
     }
 
+    /// Starts a transaction that has blocked a table. Without a start it would lose every deadlock.
+    private void startBeforeWaiting() {
+        if (!takenOver.isEmpty()) {
+            var _ = transaction.start();
+        }
+    }
+
     // What others have committed meanwhile.
+
+    /// Returns a catalog with all that the earlier holders of the transaction's locks have committed.
+    private Catalog catchUp() {
+        return manager.catchUp(locks).catalog();
+    }
 
     private void restartIfOvertaken(Footprint footprint, Catalog newest) {
         if (newest.version() > overlay.base().version()

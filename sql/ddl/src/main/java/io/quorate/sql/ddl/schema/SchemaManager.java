@@ -30,6 +30,7 @@ import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -58,8 +59,16 @@ public final class SchemaManager {
     /// Of a recent catalog; others are measured from it.
     private volatile CatalogSize size = CatalogSize.NONE;
 
+    /// The latest of what this node has read, committed or been told; null before the first.
+    private final AtomicReference<@Nullable Newest> newest = new AtomicReference<>();
+
     private final Periodic renewal;
     private volatile Runnable catalogListener = () -> {};
+
+    /// A catalog, and a timestamp at which it was the newest. The next version is written on
+    /// condition that none has committed after that timestamp, so it must come from the read or the
+    /// commit of this very version.
+    record Newest(Catalog catalog, Timestamp at) {}
 
     /// @param backgroundLocks opens the locks of a task that has no session
     public SchemaManager(
@@ -77,7 +86,7 @@ public final class SchemaManager {
         this.meta = meta;
         this.store = store;
         this.leases = new SchemaLeases(env, oracle, meta);
-        announcements = new Announcements(env, leases);
+        announcements = new Announcements(env, leases, oracle, meta);
     }
 
     /// Serves the other nodes' announcements and keeps the lease alive from now on.
@@ -205,9 +214,7 @@ public final class SchemaManager {
         List<OldLease> old = meta.raiseMinimumSchemaVersion(version);
         if (!old.isEmpty()) {
             // Another session may still be announcing it. Asking is quicker than polling.
-            announcements.send(
-                    new Announcement(version, null),
-                    old.stream().map(OldLease::node).distinct().toList());
+            announcements.remind(version, old.stream().map(OldLease::node).distinct().toList());
         }
         while (!old.isEmpty() && !leases.isEveryoneAt(version)) {
             if (backoff.spentNanos() > timeoutNanos) {
@@ -232,17 +239,17 @@ public final class SchemaManager {
 
     /// Tells every node, this one included, of a schema that was just committed here. Returns when all
     /// of them work with it, or have lost their leases; where the caller's work is cancelled, when this one does.
-    void announce(NewVersion committed) {
-        install(committed.catalog());
-        Cancellation.seeThrough(env, "spread-schema", () -> awaitPublished(committed));
+    void announce(NewVersion committed, Timestamp commit) {
+        install(committed.catalog(), commit);
+        Cancellation.seeThrough(env, "spread-schema", () -> awaitPublished(committed, commit));
     }
 
     /// The change is committed, so an unreachable oracle delays the answer and does not fail it.
-    private void awaitPublished(NewVersion committed) {
+    private void awaitPublished(NewVersion committed, Timestamp commit) {
         long version = committed.catalog().version();
         while (!isStopped()) {
             try {
-                spread(committed);
+                spread(committed, commit);
                 awaitEveryoneAt(version, Long.MAX_VALUE);
                 return;
             } catch (QuorateException unreachable) {
@@ -256,10 +263,9 @@ public final class SchemaManager {
     }
 
     /// Installs a version that was just committed here, and tells the other nodes.
-    void spread(NewVersion committed) {
-        install(committed.catalog());
-        announcements.send(
-                Announcement.of(committed.catalog().version(), committed.edits()), meta.nodes());
+    void spread(NewVersion committed, Timestamp commit) {
+        install(committed.catalog(), commit);
+        announcements.spread(committed.catalog().version(), committed.edits(), commit);
     }
 
     /// Installs an announced version unless this node has it. Leaves the old leases as they are.
@@ -267,7 +273,12 @@ public final class SchemaManager {
         try {
             Catalog known = catalog();
             if (known.version() < announcement.version()) {
-                installIfNewer(catalogOf(announcement, known));
+                Catalog learned = catalogOf(announcement, known);
+                installIfNewer(learned);
+                Timestamp commit = announcement.commit();
+                if (commit != null && learned.version() == announcement.version()) {
+                    noteNewest(learned, commit);
+                }
             }
             return true;
         } catch (QuorateException unreachable) {
@@ -276,12 +287,16 @@ public final class SchemaManager {
         }
     }
 
-    /// The announced version or a later one. Always draws a timestamp, because some statements read at the node's last one,
-    /// and must find there the rows that were committed with their schema.
+    /// Returns the announced version or a later one, once the node's last timestamp is after its
+    /// commit. Some statements read at that timestamp, and must find there the rows that were
+    /// committed with their schema.
     private Catalog catalogOf(Announcement announcement, Catalog known) {
         List<CatalogEdits.Row> rows = announcement.rows();
         if (rows != null && announcement.version() == known.version() + 1) {
-            oracle.next();
+            Timestamp commit = announcement.commit();
+            if (commit == null || oracle.lastSeen().isBefore(commit)) {
+                oracle.next();
+            }
             return store.apply(rows, known).withVersion(announcement.version());
         }
         InternalTransaction transaction = begin(true);
@@ -332,12 +347,40 @@ public final class SchemaManager {
 
     /// Reads and installs the newest catalog.
     public Catalog reload() {
+        return readNewest().catalog();
+    }
+
+    private Newest readNewest() {
         InternalTransaction transaction = begin(true);
         try {
-            return catalogAt(transaction);
+            return readNewest(transaction);
         } finally {
             transaction.rollback();
         }
+    }
+
+    /// Reads and installs the catalog in the snapshot of a new transaction.
+    Newest readNewest(InternalTransaction transaction) {
+        Timestamp snapshot = transaction.statement().readTimestamp();
+        return noteNewest(catalogAt(transaction), snapshot);
+    }
+
+    /// Returns a catalog with all that the earlier holders of a session's locks have committed.
+    /// Reads it only if the lock service knows of a version that this node may lack.
+    Newest catchUp(SessionLocks locks) {
+        Newest known = newest.get();
+        Catalog current = catalog();
+        return known != null
+                        && known.catalog().version() == current.version()
+                        && locks.schemaHint().isCoveredBy(current.version(), known.at())
+                ? new Newest(current, known.at())
+                : readNewest();
+    }
+
+    private Newest noteNewest(Catalog catalog, Timestamp at) {
+        Newest noted = new Newest(catalog, at);
+        newest.updateAndGet(known -> known == null || at.isAfter(known.at()) ? noted : known);
+        return noted;
     }
 
     private boolean installIfNewer(Catalog committed) {
@@ -357,6 +400,11 @@ public final class SchemaManager {
         catalogListener = listener;
     }
 
+    private void install(Catalog committed, Timestamp commit) {
+        install(committed);
+        noteNewest(committed, commit);
+    }
+
     private void install(Catalog committed) {
         if (leases.install(committed)) {
             log.info("schema learned node={} version={}", env.node(), committed.version());
@@ -368,9 +416,9 @@ public final class SchemaManager {
     private void renewOrReload() {
         try {
             boolean isRenewed = leases.renew(catalog().version());
-            Catalog newest = reload();
+            Catalog loaded = reload();
             if (!isRenewed) {
-                leases.renew(newest.version());
+                leases.renew(loaded.version());
             }
         } catch (QuorateException notNow) {
             log.debug("schema lease not renewed reason=\"{}\"", notNow.message());

@@ -7,23 +7,29 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.CatalogOverlay.NewVersion;
+import io.quorate.sql.ddl.schema.SchemaManager.Newest;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.SchemaHint;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /// Commits schema versions for one session or background task, one after the other in the cluster.
 ///
 /// The version lock is held from reading the newest version to committing the next. It only spares
 /// conflicts: of two commits that follow the same version, one fails on the version's row.
+/// That row is also the check of a version that was [taken for the newest][SchemaManager#catchUp]
+/// without a read.
 public final class SchemaPublisher {
-    private static final LockTag VERSION = LockTag.object("schema version");
+    private static final LockTag.CatalogObject VERSION =
+            new LockTag.CatalogObject("schema version");
 
     /// Other commits and idle nodes need a moment, which a short lock_timeout must not count.
     private static final long WAIT_NANOS_MIN = 1_000_000_000L;
@@ -47,7 +53,12 @@ public final class SchemaPublisher {
     /// Changes the newest catalog in a transaction of its own, and returns once all nodes work with the
     /// result. The change takes no locks on objects.
     public Catalog publish(Consumer<CatalogOverlay> change) {
-        Catalog result = commit(change);
+        return publish(manager::readNewest, change);
+    }
+
+    private Catalog publish(
+            Function<InternalTransaction, Newest> base, Consumer<CatalogOverlay> change) {
+        Catalog result = commit(base, change);
         awaitEveryoneAt(result.version());
         return result;
     }
@@ -56,16 +67,19 @@ public final class SchemaPublisher {
     ///
     /// @param blocks the caller's blocks, as the version that set each; updated also if this fails
     Catalog block(Set<Long> tables, Map<Long, Long> blocks) {
-        return publish(change -> {
-            long version = change.base().version() + 1;
-            for (long oid : tables) {
-                TableDescriptor table = change.base().table(oid);
-                if (table != null && !isOneOf(blocks, table)) {
-                    blocks.put(oid, version);
-                    change.put(table.withBlockedIn(version));
-                }
-            }
-        });
+        // The caller's commit checks the blocks again, so they need no read even if all exist.
+        return publish(
+                _ -> manager.catchUp(locks),
+                change -> {
+                    long version = change.base().version() + 1;
+                    for (long oid : tables) {
+                        TableDescriptor table = change.base().table(oid);
+                        if (table != null && !isOneOf(blocks, table)) {
+                            blocks.put(oid, version);
+                            change.put(table.withBlockedIn(version));
+                        }
+                    }
+                });
     }
 
     /// Lifts those of the blocks that still exist. Does not wait for other nodes.
@@ -78,39 +92,40 @@ public final class SchemaPublisher {
                 .noneMatch(table -> table != null && isOneOf(blocks, table))) {
             return;
         }
-        commit(change -> {
-            for (long oid : blocks.keySet()) {
-                TableDescriptor table = change.base().table(oid);
-                if (table != null && isOneOf(blocks, table)) {
-                    change.put(table.withBlockedIn(0));
-                }
-            }
-        });
+        commit(
+                manager::readNewest,
+                change -> {
+                    for (long oid : blocks.keySet()) {
+                        TableDescriptor table = change.base().table(oid);
+                        if (table != null && isOneOf(blocks, table)) {
+                            change.put(table.withBlockedIn(0));
+                        }
+                    }
+                });
     }
 
     static boolean isOneOf(Map<Long, Long> blocks, TableDescriptor table) {
         return table.writesBlocked() && table.blockedIn() == blocks.getOrDefault(table.oid(), 0L);
     }
 
-    private Catalog commit(Consumer<CatalogOverlay> change) {
+    /// @param base finds the newest version under the version lock
+    private Catalog commit(
+            Function<InternalTransaction, Newest> base, Consumer<CatalogOverlay> change) {
         lockVersion();
         InternalTransaction transaction = manager.beginOptimistic();
         try {
-            CatalogOverlay overlay =
-                    new CatalogOverlay(manager.store(), manager.catalogAt(transaction));
+            Newest newest = base.apply(transaction);
+            CatalogOverlay overlay = new CatalogOverlay(manager.store(), newest.catalog());
             change.accept(overlay);
             if (overlay.isEmpty()) {
                 return overlay.base();
             }
             awaitEveryoneAt(overlay.base().version());
             NewVersion result =
-                    overlay.writeTo(
-                            transaction,
-                            transaction.statement().readTimestamp(),
-                            manager.env().clusterVersion());
-            transaction.commit(Timestamp.MAX);
+                    overlay.writeTo(transaction, newest, manager.env().clusterVersion());
+            Timestamp commit = commit(transaction, result);
             SchemaEvents.recordIndexes(manager.env(), overlay.base(), result.catalog());
-            manager.spread(result);
+            manager.spread(result, commit);
             return result.catalog();
         } catch (QuorateException failed) {
             // The client's own transaction is not in doubt, whatever became of this one.
@@ -124,6 +139,23 @@ public final class SchemaPublisher {
             transaction.rollback();
             unlockVersion();
         }
+    }
+
+    /// Commits a version, and tells the next holder of the version lock how that went.
+    private Timestamp commit(InternalTransaction transaction, NewVersion version) {
+        try {
+            Timestamp commit = transaction.commit(Timestamp.MAX);
+            locks.noteSchema(SchemaHint.committed(version.catalog().version()));
+            return commit;
+        } catch (QuorateException failed) {
+            locks.noteFailedSchemaCommit();
+            throw failed;
+        }
+    }
+
+    /// Lets the transaction's other lock requests fetch the version lock too.
+    void reserveVersion() {
+        locks.reserve(VERSION);
     }
 
     void lockVersion() {
@@ -148,7 +180,11 @@ public final class SchemaPublisher {
         locks.unlock(VERSION, TableLockMode.EXCLUSIVE);
     }
 
+    /// Waits until no node holds a lease below a version, unless another change has found that out.
     void awaitEveryoneAt(long version) {
+        if (version <= locks.schemaHint().everyoneAt()) {
+            return;
+        }
         long millis = lockTimeoutMillis.getAsLong();
         manager.awaitEveryoneAt(
                 version,
@@ -156,5 +192,6 @@ public final class SchemaPublisher {
                         ? Long.MAX_VALUE
                         : Math.max(
                                 Slack.stretch(manager.env(), WAIT_NANOS_MIN), millis * 1_000_000));
+        locks.noteSchema(SchemaHint.reachedEveryone(version));
     }
 }

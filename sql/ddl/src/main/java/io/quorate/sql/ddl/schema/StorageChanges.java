@@ -114,14 +114,16 @@ public final class StorageChanges {
         adoptedSince = adoptedSince == null ? since : Timestamp.min(adoptedSince, since);
     }
 
-    /// @param reader sees `before` as the newest version
+    /// @param newestAt when `before` was the newest version
+    /// @param reader a new transaction, which is used only if storage is adopted
     void beforeCommit(
             Catalog before,
             Catalog after,
             InternalTransaction transaction,
+            Timestamp newestAt,
             InternalTransaction reader) {
-        Timestamp readAt = reader.statement().readTimestamp();
         if (adoptedSince != null) {
+            Timestamp readAt = reader.statement().readTimestamp();
             Timestamp destroyed = DestroyedStorage.read(reader);
             if (destroyed.isAfter(adoptedSince)) {
                 throw new QuorateException(
@@ -155,7 +157,7 @@ public final class StorageChanges {
         }
         entries.addAll(droppedContainers(before, after));
         if (!entries.isEmpty()) {
-            RemovalLog.append(transaction, entries, readAt);
+            RemovalLog.append(transaction, entries, newestAt);
         }
     }
 

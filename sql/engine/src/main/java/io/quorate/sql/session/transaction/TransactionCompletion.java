@@ -184,9 +184,15 @@ public final class TransactionCompletion {
             // Without writes it needs no lease for its id.
             locks.id().end();
         }
-        return locks.id().isListed()
-                ? locks.id().commit(open, limit, noted -> guard.commit(open, noted))
-                : guard.commit(open, limit);
+        Timestamp commit =
+                locks.id().isListed()
+                        ? locks.id().commit(open, limit, noted -> guard.commit(open, noted))
+                        : guard.commit(open, limit);
+        SchemaTransaction own = active.changes();
+        if (own != null) {
+            own.commit().noteCommitted(commit);
+        }
+        return commit;
     }
 
     public void rollback() {

@@ -49,7 +49,7 @@ final class SchemaChangeLatencyTest {
                     leastNanos = Math.min(leastNanos, migrationNanos(scenario, gateway, ++table));
                 }
             }
-            assertThat(leastNanos / HOP_NANOS).as("messages in sequence").isLessThanOrEqualTo(72);
+            assertThat(leastNanos / HOP_NANOS).as("messages in sequence").isLessThanOrEqualTo(40);
         }
     }
 

@@ -214,12 +214,11 @@ final class SmallDdlTest {
     }
 
     @Test
-    void otherNodesLearnAVersionWithoutReadingIt() {
+    void noNodeReadsTheCatalogForAChange() {
         for (Client gateway : clients) {
             long before = cluster.everCounted("quorate_region_reads_total");
             run(gateway, "TRUNCATE log");
-            // The gateway reads the version before each of two commits, and after its locks.
-            assertThat(cluster.everCounted("quorate_region_reads_total") - before).isEqualTo(3);
+            assertThat(cluster.everCounted("quorate_region_reads_total") - before).isZero();
         }
     }
 

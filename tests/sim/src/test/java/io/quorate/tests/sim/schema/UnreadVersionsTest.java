@@ -1,0 +1,212 @@
+package io.quorate.tests.sim.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.store.CatalogEdits;
+import io.quorate.sql.catalog.store.CatalogImage;
+import io.quorate.sql.lock.rpc.LockNews;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A schema change takes its node's catalog for the newest unless the lock service knows better. It
+/// must neither overwrite a version that it has not read, nor fail because of one.
+final class UnreadVersionsTest {
+    /// Less than the pause between two of a node's reads of the catalog, or renewals of its locks.
+    private static final Duration NO_POLL = Duration.ofMillis(200);
+
+    private static final String COLUMNS =
+            "SELECT attname FROM pg_attribute WHERE attrelid = 't'::regclass AND attnum > 0 ORDER BY attnum";
+
+    private final Scenario scenario = new Scenario();
+
+    @AfterEach
+    void close() {
+        assertThat(scenario.world.halts()).isEmpty();
+        scenario.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"})
+    void aChangeFollowsAVersionWhoseAnnouncementWasLost(String level) {
+        Scenario.Connection first = start(2);
+        Scenario.Connection second = scenario.connect(3);
+        second.run("BEGIN ISOLATION LEVEL " + level + "; ALTER TABLE t ADD a int");
+        awaitPoll();
+        scenario.world.network().cut(new NodeId(2), new NodeId(3));
+        Promise<String> created = first.start("CREATE TABLE u ()");
+        scenario.world.runFor(Duration.ofMillis(50));
+
+        assertThat(second.query("COMMIT")).isEmpty();
+        assertThat(scenario.promptly(created)).isEmpty();
+        assertThat(scenario.connect(1).query("TABLE u; " + COLUMNS)).isEqualTo("id a");
+    }
+
+    @Test
+    void aChangeFollowsAVersionWhoseNodeAndHostAreGone() {
+        Scenario.Connection first = start(2);
+        Scenario.Connection second = scenario.connect(3);
+        second.run("BEGIN; ALTER TABLE t ADD a int");
+        awaitPoll();
+        scenario.world.network().cut(new NodeId(2), new NodeId(3));
+        first.start("CREATE TABLE u ()");
+        scenario.world.runFor(Duration.ofMillis(50));
+        scenario.machine(2).kill();
+        moveOracleTo(3);
+
+        assertThat(scenario.within(Duration.ofSeconds(20), second.start("COMMIT"))).isEmpty();
+        assertThat(scenario.connect(1).query("TABLE u; " + COLUMNS)).isEqualTo("id a");
+    }
+
+    @Test
+    void aReservationOutlastsAChangeOfTheHost() {
+        Scenario.Connection first = start(2);
+        Scenario.Connection second = scenario.connect(3);
+        first.run("BEGIN; ALTER TABLE t ADD a int");
+        moveOracleTo(3);
+        second.run("CREATE TABLE u ()");
+        first.run("COMMIT");
+        assertThat(second.query("TABLE u; " + COLUMNS)).isEqualTo("id a");
+    }
+
+    /// A restore writes its versions in this way.
+    @Test
+    void aVersionThatBypassedTheLockIsNotOverwritten() {
+        Scenario.Connection session = start(2);
+        awaitPoll();
+        Cluster.Node node = scenario.cluster().node(new NodeId(1));
+        scenario.world.run(node.env(), () -> commitSettingWithoutLock(node));
+
+        assertThat(session.query("CREATE TABLE u ()")).isEqualTo("ERROR 40001");
+        session.run("CREATE TABLE u ()");
+        assertThat(session.query("TABLE u; SHOW history_retention")).isEqualTo("2h");
+    }
+
+    @Test
+    void anOpenChangeDelaysNoOtherCommit() {
+        Scenario.Connection open = start(2);
+        open.run("BEGIN; SAVEPOINT s");
+        for (int node = 1; node <= 3; node++) {
+            Scenario.Connection other = scenario.connect(node);
+            open.run("ROLLBACK TO s; ALTER TABLE t ADD c%d int".formatted(node));
+            assertThat(scenario.within(NO_POLL, other.start("CREATE TABLE u%d ()".formatted(node))))
+                    .isEmpty();
+        }
+        open.run("COMMIT");
+        assertThat(open.query("TABLE u1; TABLE u2; TABLE u3; " + COLUMNS)).isEqualTo("id c3");
+    }
+
+    @Test
+    void aLostRecallIsNoDeadlock() {
+        Scenario.Connection first = start(2);
+        Scenario.Connection second = scenario.connect(3);
+        second.run("CREATE TABLE u (id int PRIMARY KEY); INSERT INTO u VALUES (1)");
+        first.run("BEGIN; ALTER TABLE t ADD a int");
+        second.run("BEGIN; UPDATE u SET id = 2; CREATE TABLE w ()");
+        Promise<String> waiting = first.startBlocked("DELETE FROM u; COMMIT");
+        awaitPoll();
+        scenario.world.network().loseMessages(LockNews.class::isInstance);
+
+        assertThat(scenario.promptly(second.start("COMMIT"))).isEmpty();
+        assertThat(scenario.promptly(waiting)).isEmpty();
+        assertThat(second.query("TABLE w; " + COLUMNS)).isEqualTo("id a");
+    }
+
+    @Test
+    void changesOfOneTableOnAllNodesAllCommitDuringAnUpgrade() {
+        scenario.startAs(new VersionRange(5, 5));
+        scenario.connect(1).run("CREATE TABLE t (id int)");
+        List<Object> news = new ArrayList<>();
+        scenario.world
+                .network()
+                .loseMessages(message -> {
+                    if (message instanceof LockNews) {
+                        news.add(message);
+                    }
+                    return false;
+                });
+        int columns = 1;
+        for (NodeId upgraded : Cluster.NODES) {
+            assertThat(news).as("messages that release 0.5.0 cannot read").isEmpty();
+            scenario.cluster().restartAs(upgraded, new VersionRange(5, 6));
+            scenario.world.runFor(Duration.ofSeconds(15));
+            List<Promise<String>> changes = new ArrayList<>();
+            for (int node = 1; node <= 3; node++) {
+                changes.add(
+                        scenario.connect(node)
+                                .start("ALTER TABLE t ADD c%d int".formatted(columns++)));
+            }
+            changes.forEach(change -> assertThat(scenario.promptly(change)).isEmpty());
+        }
+        assertThat(news).isNotEmpty();
+        assertThat(scenario.connect(1).query(COLUMNS).split(" ", -1)).hasSize(columns);
+    }
+
+    /// Creates the table `t`, with all leaders on node 1, and returns a session on another node.
+    private Scenario.Connection start(int gateway) {
+        Scenario.Connection session = scenario.connect(gateway);
+        scenario.moveLeaderTo(1);
+        moveOracleTo(1);
+        session.run("CREATE TABLE t (id int)");
+        scenario.world.runFor(Duration.ofSeconds(2));
+        return session;
+    }
+
+    private void moveOracleTo(int target) {
+        NodeId leader = new NodeId(target);
+        for (Cluster.Node node : scenario.cluster().running()) {
+            node.raft().group(GroupId.ORACLE).transferLeadership(leader);
+        }
+        assertThat(
+                        scenario.world.runUntil(
+                                scenario.cluster().node(leader).raft().group(GroupId.ORACLE)
+                                        ::isReadable,
+                                Duration.ofSeconds(5)))
+                .isTrue();
+    }
+
+    /// Runs until each node has just read the catalog and renewed its locks, as it does at every full second.
+    private void awaitPoll() {
+        long millis = scenario.world.env().clock().wallMillis() % 1_000;
+        scenario.world.runFor(Duration.ofMillis(1_100 - millis));
+    }
+
+    private static void commitSettingWithoutLock(Cluster.Node node) {
+        InternalTransaction transaction =
+                InternalTransaction.of(
+                        node.transactions()
+                                .begin(
+                                        new TransactionOptions(
+                                                Isolation.READ_COMMITTED,
+                                                LockMode.OPTIMISTIC,
+                                                false,
+                                                false,
+                                                0)));
+        ByteSlice version = transaction.statement().get(CatalogImage.versionRange().start());
+        CatalogEdits edits = new CatalogEdits();
+        edits.writer(Catalog.SHARED).putSetting("history_retention", "2h");
+        edits.writeTo(
+                transaction,
+                new ByteReader(version).getLong() + 1,
+                transaction.statement().readTimestamp(),
+                node.env().clusterVersion());
+        transaction.commit(Timestamp.MAX);
+    }
+}
