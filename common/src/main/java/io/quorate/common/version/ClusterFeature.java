@@ -23,6 +23,10 @@ public enum ClusterFeature {
     LOCK_RELEASES(6, "a report that a transaction has released row locks"),
     HISTORY_GENERATIONS(6, "a history that is stored in generations"),
     NEW_KEYS(6, "a write that says that its key has no value"),
+    LOCK_NEWS(
+            6,
+            "a lock message that names the newest schema version, or that the host sends unasked"),
+    TIMED_ANNOUNCEMENTS(6, "an announcement of a schema version that carries timestamps"),
     ;
 
     private final int since;
