@@ -13,7 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The last step in either direction, while the application is stopped: it locks the side that is left, copies what the stream does
-/// not carry, and compares. A failure leaves the stream running.
+/// not carry, and compares. A failure leaves a stream that works running.
 ///
 /// @param recopied the names of the tables to copy again if they differ
 record Cutover(Move move, Set<String> recopied) {
@@ -28,16 +28,22 @@ record Cutover(Move move, Set<String> recopied) {
         ReverseStream back = new ReverseStream(move);
         SqlClient to = move.to();
         String database = move.target().database();
-        back.drop();
-        if (reverse != null) {
-            back.check();
+        if (reverse == null) {
+            back.drop();
+        } else {
+            back.check(reverse);
         }
         try (SqlClient holder = move.source().connect();
                 SourceLock lock = new SourceLock(sides, holder)) {
             Definitions definitions = Definitions.forFinish(move, acceptsSchemaChange);
             Dump schema = definitions.requireEqual();
             LastStatements last = LastStatements.of(schema, sides);
-            RowComparison rows = equalize(sides, replication, lock, move.tracker());
+            Replication.requireKnown(recopied, SourceTable.all(sides.source()));
+            replication.catchUp();
+            lock.acquire();
+            replication.catchUp(lock::requireHeld);
+            RowComparison rows =
+                    equalize(sides, replication.completeTables(), lock, move.tracker());
             String largeObjects = LargeObjectCopy.whileLocked(lock, sides);
             last.refreshViews(to, move.out());
             List<String> identities = reverse == null ? List.of() : back.prepare(reverse);
@@ -74,7 +80,15 @@ record Cutover(Move move, Set<String> recopied) {
         if (!compared.identity().equals(SourceFingerprint.identityOf(move.from()))) {
             throw finishedBefore("its source was another server or database");
         }
-        Replication back = new ReverseStream(move).replication();
+        ReverseStream stream = new ReverseStream(move);
+        if (stream.isUnconfirmed()) {
+            move.out()
+                    .accept(
+                            "An earlier run found the tables equal. They are not compared again, since the reverse stream may have written");
+            stream.start();
+            return;
+        }
+        Replication back = stream.replication();
         if (back.isEnabled()) {
             throw new IllegalStateException(
                     "the migration has finished, and the source follows "
@@ -103,11 +117,11 @@ record Cutover(Move move, Set<String> recopied) {
         warnOfClients(move.forward());
     }
 
-    /// Ends the reverse stream, so that the application can return to the source.
+    /// Ends the reverse stream, so that the application can return to the source. It copies what a broken stream has missed.
     void revert() throws SQLException, IOException, InterruptedException {
         Direction sides = move.backward();
         ReverseStream back = new ReverseStream(move);
-        if (!move.isFinished() || !back.replication().exists()) {
+        if (!move.isFinished() || !wasFollowed(back.replication())) {
             throw new IllegalStateException(
                     "the source does not follow "
                             + move.target().database()
@@ -120,7 +134,8 @@ record Cutover(Move move, Set<String> recopied) {
             move.out()
                     .accept(
                             "In the lines on data, the source is Quorate and the target is PostgreSQL");
-            equalize(sides, back.replication(), lock, null);
+            Replication.requireKnown(recopied, SourceTable.all(sides.source()));
+            equalize(sides, drain(back.replication(), lock), lock, null);
             LargeObjectCopy.whileLocked(lock, sides);
             LastStatements.of(schema, sides).refreshViews(sides.target(), move.out());
             definitions.requireEqual();
@@ -130,23 +145,43 @@ record Cutover(Move move, Set<String> recopied) {
         back.drop();
     }
 
-    /// Returns only if the rows and sequences of both sides are equal.
-    private RowComparison equalize(
-            Direction sides,
-            Replication replication,
-            SourceLock lock,
-            @Nullable ChangeTracker tracker)
-            throws SQLException, InterruptedException {
-        Replication.requireKnown(recopied, SourceTable.all(sides.source()));
-        replication.catchUp();
+    /// Whether this source has subscribed to the target. The publication outlasts a subscription that [#drain] or the user has dropped.
+    private boolean wasFollowed(Replication back) throws SQLException {
+        if (back.exists()) {
+            return true;
+        }
+        SourceFingerprint compared = SourceFingerprint.read(move.to(), move.target().database());
+        return back.isPublished()
+                && compared != null
+                && compared.identity().equals(SourceFingerprint.identityOf(move.from()));
+    }
+
+    /// Acquires the lock, and returns the tables that the reverse stream has brought up to date. A stream that does not get there is
+    /// ended, so that it cannot apply old changes to the copies.
+    private Set<String> drain(Replication back, SourceLock lock) throws SQLException {
+        boolean works = back.tryCatchUp(() -> {});
         lock.acquire();
-        replication.catchUp(lock::requireHeld);
+        if (works && back.tryCatchUp(lock::requireHeld)) {
+            return back.completeTables();
+        }
+        move.out()
+                .accept(
+                        "WARNING: the reverse stream has stopped. Each table that differs is copied, which discards what others have written to it in PostgreSQL");
+        back.unsubscribe();
+        return Set.of();
+    }
+
+    /// Returns only if the rows and sequences of both sides are equal.
+    ///
+    /// @param complete the tables of which the stream has brought every change. The others are copied if they differ
+    private RowComparison equalize(
+            Direction sides, Set<String> complete, SourceLock lock, @Nullable ChangeTracker tracker)
+            throws SQLException, InterruptedException {
         Sequences.copy(sides);
         RowComparison rows = new RowComparison(sides);
         if (tracker != null) {
             rows.resume(tracker);
         }
-        Set<String> complete = replication.completeTables();
         rows.whileLocked(
                 lock,
                 table -> !complete.contains(table.sqlName()) || recopied.contains(table.name()));

@@ -1,5 +1,7 @@
 package io.quorate.server.migrate;
 
+import io.quorate.server.migrate.consent.ConsentLedger;
+import io.quorate.server.migrate.consent.Difference;
 import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.Dump;
 import java.io.IOException;
@@ -13,17 +15,20 @@ final class Definitions {
     private final Move move;
     private final boolean isStrict;
     private final boolean acceptsSchemaChange;
+    private final ConsentLedger ledger;
     private final Set<Difference> reported = new HashSet<>();
     private final Set<String> different = new TreeSet<>();
 
-    private Definitions(Move move, boolean isStrict, boolean acceptsSchemaChange) {
+    private Definitions(Move move, boolean isStrict, boolean acceptsSchemaChange)
+            throws SQLException {
         this.move = move;
+        ledger = move.consent().ledger(move.to(), move.target().database());
         this.isStrict = isStrict;
         this.acceptsSchemaChange = acceptsSchemaChange;
     }
 
-    /// Fails for every difference that is not accepted by name.
-    static Definitions strict(Move move) {
+    /// Fails for every difference that is not accepted.
+    static Definitions strict(Move move) throws SQLException {
         return new Definitions(move, true, false);
     }
 
@@ -38,7 +43,7 @@ final class Definitions {
     /// Returns the source's schema, to which the result applies.
     Dump requireEqual() throws SQLException, IOException, InterruptedException {
         move.out().accept("Comparing the roles and the schemas");
-        SchemaComparison schemas = new SchemaComparison(move);
+        SchemaComparison schemas = new SchemaComparison(move, ledger);
         RoleComparison.run(move, acceptsSchemaChange, this::report);
         schemas.run(acceptsSchemaChange).forEach(this::report);
         requireNoDifference();
@@ -60,13 +65,19 @@ final class Definitions {
 
     private void report(Difference difference) {
         String verdict;
-        if (move.consent().objects().contains(difference.object())) {
+        String advice = "";
+        if (ledger.accepts(difference)) {
             verdict = "Accepted";
         } else if (difference.isTolerable() && !isStrict) {
             verdict = "WARNING:";
         } else {
             verdict = "DIFFERS";
             different.add(difference.object());
+            if (move.consent().names(difference.object())) {
+                advice =
+                        "    The earlier consent does not cover this. To accept it too, add --accept "
+                                + difference.exactName();
+            }
         }
         if (reported.add(difference)) {
             move.out()
@@ -76,15 +87,19 @@ final class Definitions {
                                             verdict,
                                             difference.object(),
                                             difference.description()));
+            if (!advice.isEmpty()) {
+                move.out().accept(advice);
+            }
         }
     }
 
-    private void requireNoDifference() {
+    private void requireNoDifference() throws SQLException {
+        ledger.write(move.to(), move.target().database());
         if (!different.isEmpty()) {
             throw new IllegalStateException(
                     "these objects or roles differ: "
                             + String.join(", ", different)
-                            + "\nMake the two sides alike, or pass --accept NAME for each.");
+                            + "\nMake the two sides alike, or pass --accept for each.");
         }
     }
 }

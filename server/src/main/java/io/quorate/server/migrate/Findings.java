@@ -1,5 +1,6 @@
 package io.quorate.server.migrate;
 
+import io.quorate.server.migrate.consent.Difference;
 import io.quorate.server.migrate.side.Dump;
 import io.quorate.server.migrate.side.SqlClient;
 import java.sql.SQLException;
@@ -9,8 +10,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// What stands in the way of a migration or changes with it. Objects with the same message are listed under it.
 final class Findings {
@@ -25,15 +26,40 @@ final class Findings {
         NOTE
     }
 
+    /// @param statement its [Dump#summary]
+    record Refusal(String statement, String reason) {
+        String object() {
+            return Dump.subject(statement);
+        }
+
+        String description() {
+            return statement + ": " + reason;
+        }
+
+        Difference asDifference(Difference.Kind kind) {
+            return new Difference(
+                    object(),
+                    "Quorate refuses " + description(),
+                    "refused " + statement,
+                    kind,
+                    false);
+        }
+
+        private boolean isAcceptedBy(Consent consent) {
+            return consent.skipsRefused()
+                    || consent.objects().contains(object())
+                    || consent.objects()
+                            .contains(asDifference(Difference.Kind.UNFOLLOWED).exactName());
+        }
+    }
+
     private final Map<Kind, Map<String, Set<String>>> found = new EnumMap<>(Kind.class);
     private final Restrictions restrictions = new Restrictions();
-
-    /// The name of the object of each refusal, by its description.
-    private final Map<String, String> refusals = new LinkedHashMap<>();
+    private final Set<Refusal> refusals = new LinkedHashSet<>();
 
     void add(Kind kind, String message, String object) {
         if (kind == Kind.REFUSED) {
-            noteRefusal(message, object);
+            refusals.add(new Refusal(object, message));
         }
         found.computeIfAbsent(kind, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(message, _ -> new LinkedHashSet<>())
@@ -43,10 +69,6 @@ final class Findings {
     /// Records a failure, or throws it if it says nothing about the object.
     void add(Kind kind, SQLException failure, String object) throws SQLException {
         add(kind, reasonOf(failure), object);
-    }
-
-    private void noteRefusal(String message, String object) {
-        refusals.put(object + ": " + message, Dump.subject(object));
     }
 
     private static String reasonOf(SQLException failure) throws SQLException {
@@ -69,7 +91,7 @@ final class Findings {
             String object = Dump.summary(dumped);
             if (restrictions.noteRefused(dumped, failure, client)) {
                 // It needs the consent to both kinds, but is listed only once.
-                noteRefusal(reason, object);
+                refusals.add(new Refusal(object, reason));
                 add(Kind.ACCESS, "a statement that may limit access is refused: " + reason, object);
             } else {
                 add(Kind.REFUSED, reason, object);
@@ -78,7 +100,7 @@ final class Findings {
         }
     }
 
-    Map<String, String> refusals() {
+    Set<Refusal> refusals() {
         return refusals;
     }
 
@@ -93,7 +115,7 @@ final class Findings {
     boolean allowMigration(Consent consent) {
         return count(Kind.BLOCKER) == 0
                 && (consent.acceptsWiderAccess() || count(Kind.ACCESS) == 0)
-                && refusals.values().stream().allMatch(consent::leavesBehind);
+                && refusals.stream().allMatch(refusal -> refusal.isAcceptedBy(consent));
     }
 
     void print(Consumer<String> out) {
@@ -105,7 +127,11 @@ final class Findings {
         if (!refusals.isEmpty()) {
             out.accept(
                     "The names of the refused objects, for --accept: "
-                            + String.join(", ", new TreeSet<>(refusals.values())));
+                            + refusals.stream()
+                                    .map(Refusal::object)
+                                    .distinct()
+                                    .sorted()
+                                    .collect(Collectors.joining(", ")));
         }
         out.accept(
                 "Blockers: %d, access: %d, refused: %d, notes: %d"

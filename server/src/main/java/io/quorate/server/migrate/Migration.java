@@ -47,9 +47,16 @@ public final class Migration {
         preparation = new Preparation(tasks, source, target, consent, this.out);
     }
 
-    /// Reports the findings, and tells whether [#start] can run. It changes neither side.
     public boolean check() throws SQLException, InterruptedException {
-        return preparation.check();
+        return check(null);
+    }
+
+    /// Reports the findings, and tells whether [#start] can run. It changes neither side.
+    ///
+    /// @param reverse the connection string of a reverse stream to try
+    public boolean check(@Nullable String reverse) throws SQLException, InterruptedException {
+        reportExclusions();
+        return preparation.check(reverse);
     }
 
     /// Checks, copies the roles and the schema, subscribes, and waits until the target has caught up. A repetition subscribes to
@@ -83,11 +90,17 @@ public final class Migration {
                 });
     }
 
+    public void verify(Set<String> recopied, boolean readsAll)
+            throws SQLException, IOException, InterruptedException {
+        verify(recopied, readsAll, null);
+    }
+
     /// Compares both sides while the application runs, and fails if they differ.
     ///
     /// @param recopied the names of the tables to copy again first
     /// @param readsAll whether to discard the results of earlier comparisons
-    public void verify(Set<String> recopied, boolean readsAll)
+    /// @param reverse the connection string of a reverse stream to try
+    public void verify(Set<String> recopied, boolean readsAll, @Nullable String reverse)
             throws SQLException, IOException, InterruptedException {
         repeatAfterOutages(
                 false,
@@ -95,6 +108,9 @@ public final class Migration {
                     Replication replication = running(move);
                     DatabaseSetting.STRICT.write(move.to(), target.database(), "on");
                     Dump schema = Definitions.strict(move).requireEqual();
+                    if (reverse != null) {
+                        new ReverseStream(move).rehearse(reverse);
+                    }
                     if (readsAll) {
                         move.tracker().drop();
                     }
@@ -168,6 +184,13 @@ public final class Migration {
                 });
     }
 
+    private void reportExclusions() {
+        List<String> names = source.exclusions().names();
+        if (!names.isEmpty()) {
+            out.accept("Left out of the move: " + String.join(", ", names));
+        }
+    }
+
     private void subscribe(Move move) throws SQLException {
         if (move.replication().exists()) {
             running(move).follow(Set.of());
@@ -233,6 +256,7 @@ public final class Migration {
     /// @param creates whether to create the database if it is missing
     private void repeatAfterOutages(boolean creates, Step step)
             throws SQLException, IOException, InterruptedException {
+        reportExclusions();
         boolean hasConnected = false;
         for (int attempt = 1; ; attempt++) {
             try (SqlClient from = source.connect();

@@ -2,32 +2,47 @@ package io.quorate.server.migrate;
 
 import io.quorate.common.env.Tasks;
 import io.quorate.server.migrate.Findings.Kind;
+import io.quorate.server.migrate.consent.ConsentLedger;
+import io.quorate.server.migrate.consent.Difference;
 import io.quorate.server.migrate.side.Baseline;
 import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.Dump;
 import io.quorate.server.migrate.side.ReaderWatch;
 import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.SqlClient;
+import io.quorate.server.migrate.side.SubscriberConnection;
 import io.quorate.server.migrate.side.Target;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Checks both sides, and creates the roles and the empty database.
 record Preparation(
         Tasks tasks, Source source, Target target, Consent consent, Consumer<String> out) {
 
     /// Reports the findings, and tells whether [#database] can run. It changes neither side.
-    boolean check() throws SQLException, InterruptedException {
+    ///
+    /// @param reverse the connection string of a reverse stream to try
+    boolean check(@Nullable String reverse) throws SQLException, InterruptedException {
         Findings findings = new Findings();
         try (SqlClient from = source.connect();
                 ReaderWatch _ = ReaderWatch.start(tasks, source, out)) {
             try (SqlClient cluster = target.connect()) {
                 checkTarget(from, cluster, findings);
                 SharedRoles.check(from, cluster, findings);
+                if (cluster.isQuorate()) {
+                    checkNodes(findings);
+                    if (reverse != null) {
+                        checkReverse(from, cluster, reverse, findings);
+                    }
+                }
             } catch (SQLException failure) {
                 findings.add(
-                        SqlClient.isTransient(failure.getSQLState()) ? Kind.NOTE : Kind.BLOCKER,
+                        reverse == null && SqlClient.isTransient(failure.getSQLState())
+                                ? Kind.NOTE
+                                : Kind.BLOCKER,
                         "the target was not checked",
                         SqlClient.messageOf(failure));
             }
@@ -68,6 +83,42 @@ record Preparation(
         }
     }
 
+    /// Lets each node connect to the source, since any of them may run the subscription.
+    private void checkNodes(Findings findings) throws SQLException {
+        SubscriberConnection connection =
+                new SubscriberConnection(source.address().withPasswords());
+        for (Map.Entry<String, Target> node : target.nodes().entrySet()) {
+            try (SqlClient client = node.getValue().connect()) {
+                SQLException failure = connection.tryFrom(client);
+                if (failure != null) {
+                    findings.add(
+                            Kind.BLOCKER,
+                            "a node cannot connect to the source; each must reach the address in --source, and have its files at the same paths",
+                            node.getKey() + ": " + SqlClient.messageOf(failure));
+                }
+            } catch (SQLException failure) {
+                if (!SqlClient.isTransient(failure.getSQLState())) {
+                    throw failure;
+                }
+                findings.add(
+                        Kind.NOTE,
+                        "the node's connection to the source was not tried",
+                        node.getKey() + ": " + SqlClient.messageOf(failure));
+            }
+        }
+    }
+
+    /// Until the new database exists, the source connects to the database of the target's URL.
+    private void checkReverse(SqlClient from, SqlClient cluster, String reverse, Findings findings)
+            throws SQLException {
+        SubscriberConnection connection = new SubscriberConnection(reverse);
+        if (MigrationState.read(cluster, target.database()) == null) {
+            connection = connection.toDatabase(cluster.value("SELECT current_database()"));
+        }
+        ReverseStream.obstacles(from, from, connection)
+                .forEach(obstacle -> findings.add(Kind.BLOCKER, "--reverse would fail", obstacle));
+    }
+
     /// Whether the target database belongs to an unfinished migration that this source can continue.
     private boolean isResumable(SqlClient from, SqlClient cluster) throws SQLException {
         MigrationState state = MigrationState.read(cluster, target.database());
@@ -99,7 +150,7 @@ record Preparation(
 
     private void createDatabase(SqlClient from, SqlClient cluster, Findings findings)
             throws SQLException, IOException, InterruptedException {
-
+        checkNodes(findings);
         checkSource(from, findings);
         SharedRoles.check(from, cluster, findings);
         requireAllowed(findings);
@@ -126,11 +177,16 @@ record Preparation(
         new RoleComparison(from, cluster).record(copied, cluster, staging, findings);
         SchemaComparison.record(
                 schema,
-                source.programs().schema(target.address(staging)),
+                source.schemaOf(target.address(staging)),
                 findings,
                 cluster,
                 staging,
                 target.database());
+        ConsentLedger ledger = consent.ledger(cluster, staging);
+        findings.refusals()
+                .forEach(refusal ->
+                        ledger.noteLeftBehind(refusal.asDifference(Difference.Kind.UNFOLLOWED)));
+        ledger.write(cluster, staging);
         findings.print(out);
 
         MigrationState.of(schema).write(cluster, staging);

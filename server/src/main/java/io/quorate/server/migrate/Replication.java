@@ -29,6 +29,9 @@ final class Replication {
     /// An outage gets two minutes.
     private static final int OUTAGE_POLLS_MAX = 1_200;
 
+    /// PostgreSQL starts a failed worker again only after seconds, and the application may be waiting.
+    private static final int FAILING_POLLS_MAX = 10;
+
     private static final int DELETED_ROWS_MAX = 50_000;
 
     private static final String QUORATE_STATUS =
@@ -71,7 +74,9 @@ final class Replication {
     }
 
     boolean exists() throws SQLException {
-        return target.exists("SELECT 1 FROM pg_subscription WHERE subname = ?", name);
+        return target.exists(
+                "SELECT 1 FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE subname = ? AND datname = current_database()",
+                name);
     }
 
     boolean isEnabled() throws SQLException {
@@ -245,10 +250,7 @@ final class Replication {
 
     /// Waits until all tables are copied, and all that the source has committed by now is applied.
     void catchUp(Guard guard) throws SQLException {
-        // An asynchronous commit may not be flushed yet. With an id, this transaction writes a
-        // commit record after the position, so that the stream gets there.
-        String position = source.value("SELECT pg_current_wal_insert_lsn(), txid_current()");
-        String query = target.isQuorate() ? QUORATE_STATUS : POSTGRES_STATUS;
+        String position = currentPosition();
         // Quorate's positions are timestamps.
         boolean countsBytes = !source.isQuorate();
         String reported = "";
@@ -256,7 +258,7 @@ final class Replication {
         int stuckPolls = 0;
         for (int poll = 0; ; poll++) {
             guard.check();
-            Status status = status(query, position);
+            Status status = status(position);
             if (status.state.equals("failing")) {
                 stuckPolls++;
             } else if (status.bytesBehind < bytesBehind || status.tablesReady < status.tables) {
@@ -291,6 +293,40 @@ final class Replication {
         }
     }
 
+    /// Like [#catchUp(Guard)], for a subscription without a copy. Returns false soon if it is missing, stopped or stuck.
+    boolean tryCatchUp(Guard guard) throws SQLException {
+        if (!exists()) {
+            return false;
+        }
+        String position = currentPosition();
+        long bytesBehind = Long.MAX_VALUE;
+        int stuckPolls = 0;
+        while (true) {
+            guard.check();
+            Status status = status(position);
+            if (status.isRunning() && status.bytesBehind == 0) {
+                return true;
+            }
+            stuckPolls =
+                    status.isRunning() && status.bytesBehind < bytesBehind ? 0 : stuckPolls + 1;
+            bytesBehind = Math.min(bytesBehind, status.bytesBehind);
+            if (stuckPolls > (status.isRunning() ? STUCK_POLLS_MAX : FAILING_POLLS_MAX)) {
+                return false;
+            }
+            tasks.sleepNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    boolean isRunning() throws SQLException {
+        return exists() && status("0/0").isRunning();
+    }
+
+    /// An asynchronous commit may not be flushed yet. With an id, this transaction writes a commit record after the position, so that
+    /// the stream gets there.
+    private String currentPosition() throws SQLException {
+        return source.value("SELECT pg_current_wal_insert_lsn(), txid_current()");
+    }
+
     /// @param error empty, or a colon and the message
     private record Status(
             String state,
@@ -298,9 +334,14 @@ final class Replication {
             long tables,
             long bytesBehind,
             String errorCode,
-            String error) {}
+            String error) {
+        boolean isRunning() {
+            return !state.equals("failing") && !state.equals("disabled");
+        }
+    }
 
-    private Status status(String query, String position) throws SQLException {
+    private Status status(String position) throws SQLException {
+        String query = target.isQuorate() ? QUORATE_STATUS : POSTGRES_STATUS;
         List<String> row =
                 target.rows(query, position, name).stream()
                         .findFirst()
@@ -315,12 +356,20 @@ final class Replication {
                 row.get(5));
     }
 
-    /// Drops the parts that exist.
-    void drop() throws SQLException {
-        if (exists() && !hasSlot() && isPublished()) {
-            // PostgreSQL refuses to drop a subscription whose slot is gone.
+    /// Drops the subscription if it exists, and so ends its worker. The target does not connect to the source, whose slot stays.
+    void unsubscribe() throws SQLException {
+        if (exists()) {
             setEnabled(false);
             target.execute("ALTER SUBSCRIPTION " + name + " SET (slot_name = NONE)");
+            target.execute("DROP SUBSCRIPTION " + name);
+        }
+    }
+
+    /// Drops the parts that exist.
+    void drop() throws SQLException {
+        if (!hasSlot() && isPublished()) {
+            // PostgreSQL refuses to drop a subscription whose slot is gone.
+            unsubscribe();
         }
         target.execute("DROP SUBSCRIPTION IF EXISTS " + name);
         source.dropSlot(name);

@@ -1,5 +1,6 @@
 package io.quorate.server.migrate;
 
+import io.quorate.server.migrate.consent.Difference;
 import io.quorate.server.migrate.side.Baseline;
 import io.quorate.server.migrate.side.Checksum;
 import io.quorate.server.migrate.side.DatabaseSetting;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Compares the roles of both sides, with their attributes, passwords, settings and memberships.
 ///
@@ -21,7 +23,7 @@ final class RoleComparison {
     private static final String EXISTENCE = "its existence";
     private static final String PASSWORD = "its password";
 
-    /// Every target has this role, so that difference needs no note.
+    /// Every target has this role, so that is no difference.
     private static final Property BUILT_IN_ROLE = new Property(QuorateSql.SUPERUSER, EXISTENCE);
 
     /// The properties, with a pattern of their values, by which operators shut an application out of the source.
@@ -87,15 +89,31 @@ final class RoleComparison {
         Baseline copied = Baseline.read(DatabaseSetting.COPIED_ROLES, move.to(), database);
         for (Property each : roles.differences()) {
             if (recorded == null || !recorded.contains(roles.hashOf(each))) {
-                differences.accept(
-                        new Difference(
-                                each.role,
-                                roles.describe(each),
-                                copied == null
-                                        || roles.isTolerable(each, copied)
-                                        || (toleratesRevoke && roles.isRevoked(each))));
+                differences.accept(roles.differenceOf(each, copied, toleratesRevoke));
             }
         }
+    }
+
+    private Difference differenceOf(
+            Property property, @Nullable Baseline copied, boolean toleratesRevoke) {
+        boolean shutsOut = isShutOut(property) || (toleratesRevoke && isRevoked(property));
+        boolean isTolerable = shutsOut || copied == null || isTolerable(property, copied);
+        Difference.Kind kind = Difference.Kind.UNFOLLOWED;
+        if (shutsOut) {
+            kind = Difference.Kind.HARMLESS;
+        } else if (isTolerable || isRevoked(property)) {
+            kind = Difference.Kind.INTENDED;
+        }
+        return new Difference(
+                property.role,
+                describe(property),
+                String.join(
+                        "\t",
+                        property.key(),
+                        source.getOrDefault(property, ""),
+                        target.getOrDefault(property, "")),
+                kind,
+                isTolerable);
     }
 
     private boolean isRevoked(Property property) {
@@ -115,6 +133,11 @@ final class RoleComparison {
             return property.role.equals(user)
                     || (copied.isStable(key) && !copied.matches(key, target.get(property)));
         }
+        return false;
+    }
+
+    private boolean isShutOut(Property property) {
+        String value = source.get(property);
         String shutOut = SHUT_OUT.get(property.name);
         return shutOut != null && value != null && value.matches(shutOut);
     }
@@ -128,12 +151,10 @@ final class RoleComparison {
             if (!copied.matches(each.key(), source.get(each))) {
                 continue;
             }
-            if (!each.equals(BUILT_IN_ROLE)) {
-                findings.add(
-                        Findings.Kind.NOTE,
-                        "the roles differ from the start, and later comparisons accept that",
-                        each.role + ": " + describe(each));
-            }
+            findings.add(
+                    Findings.Kind.NOTE,
+                    "the roles differ from the start, and later comparisons accept that",
+                    each.role + ": " + describe(each));
             hashes.add(hashOf(each));
         }
         DatabaseSetting.ROLES.write(cluster, database, hashes.toString());
@@ -142,6 +163,7 @@ final class RoleComparison {
     private List<Property> differences() {
         return Stream.concat(source.keySet().stream(), target.keySet().stream())
                 .distinct()
+                .filter(each -> !each.equals(BUILT_IN_ROLE))
                 .filter(each ->
                         !source.getOrDefault(each, "").equals(target.getOrDefault(each, "")))
                 .filter(each -> {

@@ -139,6 +139,7 @@ final class RowComparison {
                             || !table.columns().containsAll(table.writtenColumns());
             if (mayDiffer && isCopied.test(table)) {
                 replaceRows(table);
+                reportExamples(outcome.result);
                 outcome = compareAll(table);
             }
             report(table, outcome);
@@ -154,7 +155,7 @@ final class RowComparison {
         SqlClient target = sides.target();
         Map<String, SourceTable> surplus = new TreeMap<>(SourceTable.bySqlName(target));
         tables.forEach(table -> surplus.remove(table.sqlName()));
-        surplus.values().removeIf(table -> sides.consent().objects().contains(table.name()));
+        surplus.values().removeIf(table -> sides.consent().names(table.name()));
         if (surplus.isEmpty()) {
             return;
         }
@@ -207,7 +208,7 @@ final class RowComparison {
             throw new IllegalStateException(
                     "these tables differ: "
                             + String.join(", ", different)
-                            + "\nThe subscription still runs. Correct their rows, copy a table again with --recopy TABLE, or pass --accept-rows TABLE[.COLUMN].");
+                            + "\nCorrect their rows, copy a table again with --recopy TABLE, or pass --accept-rows TABLE[.COLUMN].");
         }
     }
 
@@ -254,9 +255,13 @@ final class RowComparison {
                     table,
                     "DIFFERS, %,d %s in the source and %,d in the target"
                             .formatted(result.sourceRows(), outcome.scope(), result.targetRows()));
-            result.examples().forEach(example -> sides.out().accept("    " + example));
+            reportExamples(result);
         }
         return result.isEqual();
+    }
+
+    private void reportExamples(TableComparison.Result result) {
+        result.examples().forEach(example -> sides.out().accept("    " + example));
     }
 
     private void report(SourceTable table, String verdict) {

@@ -1,11 +1,14 @@
 package io.quorate.server.migrate;
 
+import io.quorate.server.migrate.consent.ConsentLedger;
+import io.quorate.server.migrate.consent.Difference;
 import io.quorate.server.migrate.side.Background;
 import io.quorate.server.migrate.side.Baseline;
 import io.quorate.server.migrate.side.Checksum;
 import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.Dump;
 import io.quorate.server.migrate.side.PresentedVersion;
+import io.quorate.server.migrate.side.Revocations;
 import io.quorate.server.migrate.side.SqlClient;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -30,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// made the target, and that database's dump is compared. This is skipped while both dumps have the digests of the last comparison.
 final class SchemaComparison {
     private static final int LINES_MAX = 5;
+    private static final String IN_SOURCE = "only the source has ";
+    private static final String IN_TARGET = "only the target has ";
 
     /// Quorate's own storage options, which tune the target.
     private static final String OPTION =
@@ -58,6 +63,7 @@ final class SchemaComparison {
                             .formatted(Dump.NAME));
 
     private final Move move;
+    private final ConsentLedger ledger;
     private final Dump source;
     private final Dump target;
     private final List<Difference> differences = new ArrayList<>();
@@ -74,8 +80,28 @@ final class SchemaComparison {
         }
     }
 
-    SchemaComparison(Move move) throws SQLException, IOException, InterruptedException {
+    /// Sorts the statements of a [Delta] by their kind of difference.
+    ///
+    /// @param toleratesIntended whether the intended differences are tolerable
+    private record Rating(Set<String> harmless, Set<String> intended, boolean toleratesIntended) {
+        Difference.Kind kindOf(String statement) {
+            if (harmless.contains(statement)) {
+                return Difference.Kind.HARMLESS;
+            }
+            return intended.contains(statement)
+                    ? Difference.Kind.INTENDED
+                    : Difference.Kind.UNFOLLOWED;
+        }
+
+        boolean isTolerable(String statement) {
+            return toleratesIntended && intended.contains(statement);
+        }
+    }
+
+    SchemaComparison(Move move, ConsentLedger ledger)
+            throws SQLException, IOException, InterruptedException {
         this.move = move;
+        this.ledger = ledger;
         Background<Dump> dumping = new Background<>(move.tasks(), move.source()::schema);
         target = dumpOf(move.target().database());
         source = dumping.await();
@@ -100,7 +126,7 @@ final class SchemaComparison {
         DatabaseSetting.SCHEMAS.write(cluster, staging, digests(source, copy, Set.of()));
         Set<String> names = comparable(copy.definitions());
         names.addAll(source.databaseProperties(database));
-        names.addAll(findings.refusals().keySet());
+        findings.refusals().forEach(refusal -> names.add(refusal.description()));
         names.addAll(findings.objects(Findings.Kind.ACCESS));
         Baseline.ofNames(names).write(DatabaseSetting.COPIED_SCHEMA, cluster, staging);
     }
@@ -126,7 +152,7 @@ final class SchemaComparison {
                                     + String.join(", ", new TreeSet<>(accepted)));
         } else if (!corresponds) {
             compareStatements(acceptsSchemaChange);
-            if (differences.stream().map(Difference::object).allMatch(accepted::contains)) {
+            if (differences.stream().allMatch(ledger::accepts)) {
                 DatabaseSetting.SCHEMAS.write(
                         move.to(),
                         database,
@@ -155,7 +181,7 @@ final class SchemaComparison {
         // load.
         Findings reloading = new Findings();
         Set<String> objects = difference(loaded, load(target, reloading)).objects();
-        objects.addAll(reloading.refusals().values());
+        reloading.refusals().forEach(refusal -> objects.add(refusal.object()));
         found.missing.removeIf(statement -> !objects.contains(Dump.subject(statement)));
         found.extra.removeIf(statement -> !objects.contains(Dump.subject(statement)));
         SchemaTolerance tolerance =
@@ -163,12 +189,15 @@ final class SchemaComparison {
                         copied == null ? Baseline.ofNames(List.of()) : copied,
                         isSourceChanged(),
                         move.consent().skipsRefused());
-        Set<String> tolerable =
-                acceptsSchemaChange || !isSourceChanged()
-                        ? tolerance.among(found.missing, found.extra)
-                        : Set.of();
-        describe(found.missing, found.extra, "only the source has ", tolerable);
-        describe(found.extra, found.missing, "only the target has ", tolerable);
+        Set<String> intended = tolerance.among(found.missing, found.extra);
+        Set<String> harmless = new HashSet<>();
+        found.extra.stream().filter(SchemaTolerance::isWithoutEffect).forEach(harmless::add);
+        if (acceptsSchemaChange && isSourceChanged()) {
+            harmless.addAll(Revocations.among(found.missing, found.extra));
+        }
+        Rating rating = new Rating(harmless, intended, acceptsSchemaChange || !isSourceChanged());
+        describe(found.missing, found.extra, IN_SOURCE, rating);
+        describe(found.extra, found.missing, IN_TARGET, rating);
     }
 
     private Delta difference(Dump loaded, Dump actual) throws SQLException {
@@ -203,13 +232,17 @@ final class SchemaComparison {
             if (isInSource && actual.contains(statement)) {
                 continue;
             }
-            String description =
-                    "only the %s has %s"
-                            .formatted(isInSource ? "source" : "target", Dump.summary(statement));
+            String description = (isInSource ? IN_SOURCE : IN_TARGET) + Dump.summary(statement);
             if (copied != null
                     && copied.has(statement) != isInSource
                     && SETTING.matcher(statement).lookingAt()) {
-                differences.add(new Difference(database, description, true));
+                differences.add(
+                        new Difference(
+                                database,
+                                description,
+                                (isInSource ? IN_SOURCE : IN_TARGET) + statement,
+                                Difference.Kind.INTENDED,
+                                true));
             } else {
                 move.out().accept("NOTE: " + description);
             }
@@ -236,16 +269,23 @@ final class SchemaComparison {
         return copied == null ? !isSourceChanged() : copied.has(finding);
     }
 
-    private void reportRefusals(Findings findings) {
-        findings.refusals()
-                .forEach((description, object) -> {
-                    if (move.consent().skipsRefused() || isKnown(description)) {
-                        move.out().accept("Skipped " + description);
-                    } else {
-                        differences.add(
-                                new Difference(object, "Quorate refuses " + description, false));
-                    }
-                });
+    private void reportRefusals(Findings findings) throws SQLException {
+        for (Findings.Refusal refusal : findings.refusals()) {
+            boolean isKnown = isKnown(refusal.description());
+            if (isKnown) {
+                ledger.noteUsedByStart(refusal.object());
+            }
+            Difference difference =
+                    refusal.asDifference(
+                            !isKnown && isPartOfLeftBehind(refusal, findings)
+                                    ? Difference.Kind.HARMLESS
+                                    : Difference.Kind.UNFOLLOWED);
+            if (isKnown || ledger.skips(difference)) {
+                move.out().accept("Skipped " + refusal.description());
+            } else {
+                differences.add(difference);
+            }
+        }
         if (!findings.objects(Findings.Kind.ACCESS).stream().allMatch(this::isKnown)
                 && !move.consent().acceptsWiderAccess()) {
             findings.print(move.out());
@@ -254,8 +294,19 @@ final class SchemaComparison {
         }
     }
 
+    /// Whether a statement only adds to a table that is refused as a whole, and that the target lacks.
+    private boolean isPartOfLeftBehind(Findings.Refusal refusal, Findings findings)
+            throws SQLException {
+        return !createsTable(refusal.statement())
+                && findings.refusals().stream()
+                        .anyMatch(other ->
+                                createsTable(other.statement())
+                                        && other.object().equals(refusal.object()))
+                && !move.to().hasRelation(refusal.object());
+    }
+
     private Dump dumpOf(String database) throws IOException, InterruptedException {
-        return move.source().programs().schema(move.target().address(database));
+        return move.source().schemaOf(move.target().address(database));
     }
 
     private static Set<String> comparable(List<String> statements) {
@@ -273,9 +324,13 @@ final class SchemaComparison {
     }
 
     private static String withoutNotNullNames(String statement) {
-        return statement.matches("(?s)CREATE (?:UNLOGGED )?TABLE .*")
+        return createsTable(statement)
                 ? NOT_NULL_NAME.matcher(statement).replaceAll("")
                 : statement;
+    }
+
+    private static boolean createsTable(String statement) {
+        return statement.matches("(?s)CREATE (?:UNLOGGED )?TABLE .*");
     }
 
     private static String withoutCasts(MatchResult list) {
@@ -284,7 +339,7 @@ final class SchemaComparison {
 
     /// Where the other side has a statement with the same first line, it names only the lines that differ.
     private void describe(
-            Set<String> statements, Set<String> others, String prefix, Set<String> tolerable) {
+            Set<String> statements, Set<String> others, String prefix, Rating rating) {
         Map<String, List<String>> counterparts = new HashMap<>();
         others.stream()
                 .map(SchemaComparison::linesOf)
@@ -308,8 +363,27 @@ final class SchemaComparison {
                     new Difference(
                             Dump.subject(statement),
                             prefix + description,
-                            tolerable.contains(statement)));
+                            prefix + factsOf(statement, other),
+                            rating.kindOf(statement),
+                            rating.isTolerable(statement)));
         }
+    }
+
+    /// Of a table, only the lines that differ count, so that the difference stays the same when both sides gain a column.
+    private static String factsOf(String statement, @Nullable List<String> counterpart) {
+        if (counterpart == null || !createsTable(statement)) {
+            return statement;
+        }
+        List<String> lines = linesOf(statement);
+        boolean hasSameOrder =
+                lines.stream()
+                        .filter(counterpart::contains)
+                        .toList()
+                        .equals(counterpart.stream().filter(lines::contains).toList());
+        return hasSameOrder
+                ? lines.getFirst()
+                        + lines.stream().filter(line -> !counterpart.contains(line)).toList()
+                : statement;
     }
 
     private static List<String> linesOf(String statement) {

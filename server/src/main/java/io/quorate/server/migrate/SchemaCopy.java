@@ -30,6 +30,7 @@ final class SchemaCopy {
                             .formatted(Dump.NAME));
     private static final String KEPT_ROLE =
             "the role exists in the target, and keeps its password, attributes, settings and memberships";
+    private static final Pattern PARAMETER_GRANT = Pattern.compile("GRANT [A-Z, ]+ ON PARAMETER ");
     private static final int STATEMENTS_PER_REPORT = 500;
 
     private final Target target;
@@ -55,6 +56,11 @@ final class SchemaCopy {
                 if (subject.lookingAt()
                         && existing.contains(Dump.unquoted(subject.group("role")))) {
                     findings.add(Kind.NOTE, KEPT_ROLE, subject.group("role"));
+                } else if (PARAMETER_GRANT.matcher(statement).lookingAt()) {
+                    findings.add(
+                            Kind.NOTE,
+                            "Quorate has no privileges on settings, so this is not moved",
+                            Dump.summary(statement));
                 } else {
                     client.execute("SAVEPOINT attempt");
                     client.execute(

@@ -1,5 +1,6 @@
 package io.quorate.server.migrate;
 
+import io.quorate.server.migrate.consent.Difference;
 import io.quorate.server.migrate.side.Baseline;
 import io.quorate.server.migrate.side.Dump;
 import io.quorate.server.migrate.side.Revocations;
@@ -30,6 +31,11 @@ record SchemaTolerance(Baseline copied, boolean isSourceChanged, boolean skipsRe
     private static final Pattern COLUMN =
             Pattern.compile("(?m)^ {4}((?:CONSTRAINT )?%s) ".formatted(Dump.NAME));
 
+    /// Whether a statement affects neither results nor access.
+    static boolean isWithoutEffect(String statement) {
+        return WITHOUT_EFFECT.matcher(statement).lookingAt();
+    }
+
     /// Returns those of the statements that are tolerable.
     ///
     /// @param missing the statements that only the source has
@@ -42,7 +48,7 @@ record SchemaTolerance(Baseline copied, boolean isSourceChanged, boolean skipsRe
         Map<String, String> byHead = new HashMap<>();
         for (String statement : extra) {
             byHead.put(headOf(statement), statement);
-            if (!copied.has(statement) || WITHOUT_EFFECT.matcher(statement).lookingAt()) {
+            if (!copied.has(statement) || isWithoutEffect(statement)) {
                 tolerable.add(statement);
             }
         }
@@ -52,7 +58,7 @@ record SchemaTolerance(Baseline copied, boolean isSourceChanged, boolean skipsRe
             if (other == null && skipsRefused && RELATION.matcher(statement).lookingAt()) {
                 leftBehind.add(Dump.subject(statement));
             }
-            if (WITHOUT_EFFECT.matcher(statement).lookingAt()
+            if (isWithoutEffect(statement)
                     || leftBehind.contains(Dump.subject(statement))
                     || (other != null && !copied.has(other) && keepsColumns(statement, other))) {
                 tolerable.add(statement);

@@ -45,7 +45,7 @@ final class SourceChecks {
                             """),
                     new Rule(
                             Kind.BLOCKER,
-                            "the source's user must be a member of the owner, to read and publish this",
+                            "the source's user must be a member of the owner, to read and publish this; --exclude-schema or --exclude-table leaves a table out",
                             """
                             SELECT name FROM relation WHERE relkind IN ('r', 'S') AND NOT pg_has_role(relowner, 'USAGE') UNION
                             SELECT 'large objects of ' || lomowner::regrole FROM pg_largeobject_metadata WHERE NOT pg_has_role(lomowner, 'USAGE')

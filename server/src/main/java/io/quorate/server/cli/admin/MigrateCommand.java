@@ -4,6 +4,7 @@ import io.quorate.common.env.MachineTasks;
 import io.quorate.common.env.Turns;
 import io.quorate.server.migrate.Consent;
 import io.quorate.server.migrate.Migration;
+import io.quorate.server.migrate.side.Exclusions;
 import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.Target;
 import io.quorate.tools.ConnectionUrl;
@@ -89,7 +90,7 @@ public final class MigrateCommand {
                 names = "--accept",
                 paramLabel = "NAME",
                 description =
-                        "go on although this object or role is refused, missing or defined differently; repeatable")
+                        "go on although this object or role is refused, missing or defined differently, but not after a later difference; repeatable")
         private List<String> accepted = new ArrayList<>();
 
         @Option(
@@ -99,6 +100,19 @@ public final class MigrateCommand {
                         "do not compare the values of this schema.table or schema.table.column; repeatable")
         private List<String> acceptedRows = new ArrayList<>();
 
+        @Option(
+                names = "--exclude-schema",
+                paramLabel = "NAME",
+                description = "leave this schema out of the move; repeatable")
+        private List<String> excludedSchemas = new ArrayList<>();
+
+        @Option(
+                names = "--exclude-table",
+                paramLabel = "NAME",
+                description =
+                        "leave this schema.table out of the move, with its partitions and sequences; repeatable")
+        private List<String> excludedTables = new ArrayList<>();
+
         Target target() {
             return new Target(cluster.urlOfEachNode(), name == null ? source().database() : name);
         }
@@ -107,15 +121,26 @@ public final class MigrateCommand {
             Objects.requireNonNull(spec).commandLine().getOut().println(line);
         }
 
-        Migration migration() {
+        /// Returns the connection string that the argument of `--reverse` stands for.
+        @Nullable String connectionBack(@Nullable String argument) {
+            Target target = target();
+            return "".equals(argument)
+                    ? target.address(target.database()).withPasswords()
+                    : argument;
+        }
+
+        Migration migration() throws SQLException {
+            Exclusions exclusions =
+                    Exclusions.find(
+                            source(), Set.copyOf(excludedSchemas), Set.copyOf(excludedTables));
             return new Migration(
                     new MachineTasks(
                             Turns.ofThisProcess(),
                             broken -> {
                                 throw new IllegalStateException(broken);
                             }),
-                    source(),
-                    target(),
+                    source().without(exclusions),
+                    target().without(exclusions),
                     new Consent(
                             skipsRefused,
                             acceptsWiderAccess,
@@ -185,15 +210,28 @@ public final class MigrateCommand {
         }
     }
 
+    /// `--reverse` for the steps before `finish`.
+    static final class ReverseTrial {
+        @Option(
+                names = "--reverse",
+                paramLabel = "CONNINFO",
+                arity = "0..1",
+                fallbackValue = "",
+                description = "also try what finish needs for this option")
+        private @Nullable String argument;
+    }
+
     @Command(
             name = "check",
             description =
                     "Lists what Quorate would refuse or treat differently in a PostgreSQL database.",
             mixinStandardHelpOptions = true)
     static final class Check extends Step {
+        @Mixin private ReverseTrial reverse = new ReverseTrial();
+
         @Override
         public Integer call() throws SQLException, IOException, InterruptedException {
-            return migration().check() ? 0 : 1;
+            return migration().check(connectionBack(reverse.argument)) ? 0 : 1;
         }
     }
 
@@ -222,9 +260,11 @@ public final class MigrateCommand {
                         "read all rows, not only those that have changed since the last verify")
         private boolean readsAll;
 
+        @Mixin private ReverseTrial reverse = new ReverseTrial();
+
         @Override
         public Integer call() throws SQLException, IOException, InterruptedException {
-            migration().verify(recopied(), readsAll);
+            migration().verify(recopied(), readsAll, connectionBack(reverse.argument));
             return 0;
         }
     }
@@ -252,14 +292,7 @@ public final class MigrateCommand {
 
         @Override
         public Integer call() throws SQLException, IOException, InterruptedException {
-            Target target = target();
-            migration()
-                    .finish(
-                            acceptsSchemaChange,
-                            recopied(),
-                            "".equals(reverse)
-                                    ? target.address(target.database()).withPasswords()
-                                    : reverse);
+            migration().finish(acceptsSchemaChange, recopied(), connectionBack(reverse));
             return 0;
         }
     }

@@ -55,6 +55,12 @@ public record Baseline(Map<String, String> hashes) {
                         .collect(Collectors.joining(" ")));
     }
 
+    public Baseline withNames(Collection<String> names) {
+        Map<String, String> all = new HashMap<>(hashes);
+        all.putAll(ofNames(names).hashes);
+        return new Baseline(all);
+    }
+
     public boolean has(String name) {
         return hashes.containsKey(hash(name));
     }

@@ -14,6 +14,7 @@ public record DatabaseSetting(String key) {
             new DatabaseSetting("quorate_migrate.copied_roles");
     public static final DatabaseSetting COPIED_SCHEMA =
             new DatabaseSetting("quorate_migrate.copied_schema");
+    public static final DatabaseSetting CONSENT = new DatabaseSetting("quorate_migrate.consent");
     public static final DatabaseSetting STRICT = new DatabaseSetting("quorate_migrate.strict");
     public static final DatabaseSetting STANDBY =
             new DatabaseSetting(MigrationNames.STANDBY_SETTING);

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,17 +17,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param directory null to search the `PATH`
 public record DumpPrograms(@Nullable Path directory) {
-    public Dump schema(ConnectionString server) throws IOException, InterruptedException {
-        return run(
-                "pg_dump",
-                server,
-                List.of(
-                        "--schema-only",
-                        "--create",
-                        "--lock-wait-timeout=" + Source.LOCK_WAIT_MILLIS,
-                        "--no-publications",
-                        "--no-subscriptions",
-                        "--no-tablespaces"));
+    Dump schema(ConnectionString server, Exclusions exclusions)
+            throws IOException, InterruptedException {
+        List<String> arguments =
+                new ArrayList<>(
+                        List.of(
+                                "--schema-only",
+                                "--create",
+                                "--lock-wait-timeout=" + Source.LOCK_WAIT_MILLIS,
+                                "--no-publications",
+                                "--no-subscriptions",
+                                "--no-tablespaces"));
+        arguments.addAll(exclusions.dumpOptions());
+        return run("pg_dump", server, arguments);
     }
 
     Dump run(String program, ConnectionString server, List<String> arguments)

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The database to move or to follow, as the JDBC driver, `pg_dump` and a subscription address it.
-public record Source(ConnectionString address, DumpPrograms programs) {
+public record Source(ConnectionString address, DumpPrograms programs, Exclusions exclusions) {
     /// The longest wait for a lock that keeps neither readers nor writers out.
     public static final int LOCK_WAIT_MILLIS = 30_000;
 
@@ -33,7 +33,12 @@ public record Source(ConnectionString address, DumpPrograms programs) {
     public static Source of(Map<String, String> options, @Nullable Path programs) {
         return new Source(
                 ConnectionFiles.resolve(ConnectionString.of(options), System.getenv()),
-                new DumpPrograms(programs));
+                new DumpPrograms(programs),
+                Exclusions.NONE);
+    }
+
+    public Source without(Exclusions excluded) {
+        return new Source(address, programs, excluded);
     }
 
     public String database() {
@@ -41,14 +46,20 @@ public record Source(ConnectionString address, DumpPrograms programs) {
     }
 
     public SqlClient connect() throws SQLException {
-        return SqlClient.open(
-                DriverOptions.url(address),
-                CertificateCheck.driverProperties(address),
-                LOCK_WAIT_MILLIS);
+        return exclusions.applyTo(
+                SqlClient.open(
+                        DriverOptions.url(address),
+                        CertificateCheck.driverProperties(address),
+                        LOCK_WAIT_MILLIS));
     }
 
     public Dump schema() throws IOException, InterruptedException {
-        return programs.schema(address);
+        return schemaOf(address);
+    }
+
+    /// Dumps a copy of this database as it dumps the database itself.
+    public Dump schemaOf(ConnectionString copy) throws IOException, InterruptedException {
+        return programs.schema(copy, exclusions);
     }
 
     public Dump roles(SqlClient client) throws SQLException, IOException, InterruptedException {

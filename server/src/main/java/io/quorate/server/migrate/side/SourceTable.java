@@ -48,8 +48,10 @@ public record SourceTable(
                 SELECT c.*, nspname, format('%I.%I', nspname, relname) AS name
                 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
                 WHERE nspname !~ '^pg_' AND nspname NOT IN ('information_schema', 'quorate_internal') AND NOT EXISTS (
-                    SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e'))
-            """;
+                    SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e') AND
+            """
+                    + Exclusions.IS_MOVED
+                    + ")\n";
 
     /// A row for each column, or one for a table without columns.
     private static final String COLUMNS =

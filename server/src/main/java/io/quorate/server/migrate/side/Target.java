@@ -6,6 +6,7 @@ import io.quorate.tools.ConnectionUrl;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,15 +19,36 @@ import org.postgresql.Driver;
 public final class Target {
     private final List<String> urls;
     private final String database;
+    private final Exclusions exclusions;
 
     /// @param urls a JDBC URL of an existing database for each node
     /// @param database the name of the new database
     public Target(List<String> urls, String database) {
+        this(urls, database, Exclusions.NONE);
+    }
+
+    private Target(List<String> urls, String database, Exclusions exclusions) {
         if (database.isEmpty() || database.getBytes(StandardCharsets.UTF_8).length > 63) {
             throw new IllegalArgumentException("a database name has 1 to 63 bytes");
         }
         this.urls = List.copyOf(urls);
         this.database = database;
+        this.exclusions = exclusions;
+    }
+
+    public Target without(Exclusions excluded) {
+        return new Target(urls, database, excluded);
+    }
+
+    /// Each node as a target of its own, by its address.
+    public Map<String, Target> nodes() {
+        Map<String, Target> nodes = new LinkedHashMap<>();
+        for (String url : urls) {
+            nodes.put(
+                    ConnectionUrl.parse(url).hosts().getFirst(),
+                    new Target(List.of(url), database));
+        }
+        return nodes;
     }
 
     public String database() {
@@ -39,7 +61,7 @@ public final class Target {
     }
 
     public SqlClient connect(@Nullable String name) throws SQLException {
-        return connect(name, Map.of());
+        return exclusions.applyTo(connect(name, Map.of()));
     }
 
     /// Opens a replication connection to the new database.
