@@ -2,21 +2,18 @@ package io.quorate.tools;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
+import java.util.ServiceLoader;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.Driver;
-import org.postgresql.ssl.DefaultJavaSSLFactory;
 
 /// The address of a server as the commands take it: `postgresql://user:password@host:port,host:port/database?x=y`, as
 /// psql does, or `jdbc:postgresql://…`. Messages never show the password.
@@ -30,8 +27,11 @@ public record ConnectionUrl(
     /// Of the first superuser and the first database.
     public static final String DEFAULT_NAME = "quorate";
 
-    /// The option in which [#completed] keeps an `sslmode=require` that it has made stricter.
-    public static final String GIVEN_SSL_MODE = "givenSslMode";
+    /// Gives the options of libpq in a JDBC URL their meaning. The command line provides it as a
+    /// service, so that the tools connect as the other commands do.
+    public interface Translation {
+        String apply(String jdbcUrl, Map<String, String> environment);
+    }
 
     private static final Pattern URL =
             Pattern.compile(
@@ -53,7 +53,9 @@ public record ConnectionUrl(
         }
         for (String option : Objects.requireNonNullElse(parts.group(5), "").split("&")) {
             String[] pair = option.split("=", 2);
-            if (!option.isEmpty()) {
+            if (option.equals("ssl=true") && !url.startsWith("jdbc:")) {
+                options.put("sslmode", "require");
+            } else if (!option.isEmpty()) {
                 options.put(
                         pair[0].equals("channel_binding") ? "channelBinding" : pair[0],
                         pair.length == 1 ? "" : pair[1]);
@@ -68,9 +70,16 @@ public record ConnectionUrl(
 
     /// One URL for each host.
     public List<ConnectionUrl> ofEachHost() {
-        return hosts.stream()
-                .map(host -> new ConnectionUrl(List.of(host), user, database, options))
-                .toList();
+        String[] addresses = options.getOrDefault("hostaddr", "").split(",|%2[Cc]", -1);
+        List<ConnectionUrl> urls = new ArrayList<>();
+        for (String host : hosts) {
+            Map<String, String> own = new LinkedHashMap<>(options);
+            if (addresses.length == hosts.size()) {
+                own.replace("hostaddr", addresses[urls.size()]);
+            }
+            urls.add(new ConnectionUrl(List.of(host), user, database, own));
+        }
+        return List.copyOf(urls);
     }
 
     /// For the driver; it holds the password.
@@ -99,22 +108,9 @@ public record ConnectionUrl(
         }
         url = with(url, "sslmode", environment.get("PGSSLMODE"));
         url = with(url, "sslrootcert", environment.get("PGSSLROOTCERT"));
-        return withVerification(with(url, "channelBinding", environment.get("PGCHANNELBINDING")));
-    }
-
-    /// Makes the driver verify the server where `sslrootcert` makes libpq do so. The driver takes the
-    /// last value of a repeated option.
-    private static String withVerification(String url) {
-        Properties options =
-                Objects.requireNonNullElseGet(Driver.parseURL(url, null), Properties::new);
-        String mode = options.getProperty("sslmode", "prefer");
-        String roots = options.getProperty("sslrootcert", "");
-        if (roots.equals("system") && !mode.equalsIgnoreCase("disable")) {
-            return with(url, "sslfactory", DefaultJavaSSLFactory.class.getName())
-                    + "&sslmode=verify-full";
-        }
-        if (mode.equalsIgnoreCase("require") && !roots.isEmpty() && Files.exists(Path.of(roots))) {
-            return with(url, GIVEN_SSL_MODE, "require") + "&sslmode=verify-ca";
+        url = with(url, "channelBinding", environment.get("PGCHANNELBINDING"));
+        for (Translation translation : ServiceLoader.load(Translation.class)) {
+            url = translation.apply(url, environment);
         }
         return url;
     }

@@ -4,8 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.server.subscription.Connections;
 import io.quorate.sql.api.BackupWire;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -38,7 +38,7 @@ public record JdbcGateways(List<String> urls) implements Gateways {
         properties.setProperty("assumeMinServerVersion", "15");
         properties.setProperty("prepareThreshold", "-1");
         try {
-            return new JdbcConnection(DriverManager.getConnection(urls.get(index), properties));
+            return new JdbcConnection(Connections.open(urls.get(index), properties));
         } catch (SQLException failure) {
             throw translated(failure);
         }

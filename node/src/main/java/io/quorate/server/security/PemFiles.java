@@ -1,7 +1,7 @@
 package io.quorate.server.security;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -18,10 +18,20 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.List;
+import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.openssl.PEMEncryptedKeyPair;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.bc.BcPEMDecryptorProvider;
+import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+import org.bouncycastle.pkcs.PKCSException;
+import org.bouncycastle.pkcs.jcajce.JcePKCSPBEInputDecryptorProviderBuilder;
+import org.bouncycastle.util.encoders.DecoderException;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemWriter;
 
@@ -29,29 +39,58 @@ import org.bouncycastle.util.io.pem.PemWriter;
 final class PemFiles {
     private PemFiles() {}
 
-    /// At least one.
+    /// Returns at least one certificate. The file may also hold keys, or be in DER form.
     static List<X509Certificate> certificates(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            List<X509Certificate> certificates =
-                    CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
-                            .map(X509Certificate.class::cast)
-                            .toList();
-            if (certificates.isEmpty()) {
-                throw new IOException(file + " holds no certificate");
+        byte[] content = Files.readAllBytes(file);
+        List<X509Certificate> certificates = new ArrayList<>();
+        try {
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            for (byte[] encoded : isPem(content) ? certificatesIn(content) : List.of(content)) {
+                factory.generateCertificates(new ByteArrayInputStream(encoded))
+                        .forEach(each -> certificates.add((X509Certificate) each));
             }
-            return certificates;
-        } catch (CertificateException malformed) {
+        } catch (CertificateException | IOException | DecoderException malformed) {
             throw new IOException(file + " holds no valid certificate", malformed);
         }
+        if (certificates.isEmpty()) {
+            throw new IOException(file + " holds no certificate");
+        }
+        return certificates;
     }
 
-    /// The private key of a certificate.
+    private static List<byte[]> certificatesIn(byte[] content) throws IOException {
+        List<byte[]> found = new ArrayList<>();
+        try (PEMParser parser = parserOf(content)) {
+            for (PemObject read = parser.readPemObject();
+                    read != null;
+                    read = parser.readPemObject()) {
+                if (read.getType().matches(".*CERTIFICATE|PKCS7")) {
+                    found.add(read.getContent());
+                }
+            }
+        }
+        return found;
+    }
+
+    /// Returns the unencrypted private key of a certificate.
     static PrivateKey key(Path file, X509Certificate certificate) throws IOException {
-        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-        try (PEMParser parser = new PEMParser(new StringReader(text))) {
-            for (Object read = parser.readObject(); read != null; read = parser.readObject()) {
-                Object key = read instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : read;
-                if (key instanceof PrivateKeyInfo info) {
+        return key(file, certificate, "");
+    }
+
+    /// Returns the private key of a certificate, from PKCS#8, PKCS#1 or SEC 1 in PEM or DER form.
+    ///
+    /// @param password empty for none
+    static PrivateKey key(Path file, X509Certificate certificate, String password)
+            throws IOException {
+        byte[] content = Files.readAllBytes(file);
+        String notTheKey =
+                password.isEmpty()
+                        ? " does not hold the unencrypted private key of its certificate"
+                        : " does not hold the private key of its certificate, or has another password";
+        try {
+            for (Object read :
+                    isPem(content) ? objectsIn(content) : List.of(derKey(content, certificate))) {
+                if (decrypted(read, password.toCharArray()) instanceof PrivateKeyInfo info) {
                     PrivateKey found =
                             KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm())
                                     .generatePrivate(new PKCS8EncodedKeySpec(info.getEncoded()));
@@ -60,10 +99,79 @@ final class PemFiles {
                     }
                 }
             }
-        } catch (IOException | GeneralSecurityException | RuntimeException malformed) {
-            throw new IOException(notTheKey(file), malformed);
+        } catch (IOException
+                | GeneralSecurityException
+                | PKCSException
+                | RuntimeException malformed) {
+            throw new IOException(file + notTheKey, malformed);
         }
-        throw new IOException(notTheKey(file));
+        throw new IOException(file + notTheKey);
+    }
+
+    /// Throws if other users may read a key in PEM form. As in libpq, the group may read one that
+    /// belongs to root. The JDBC driver has taken keys in DER form with any mode.
+    static void requirePrivate(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            throw new IOException(file + " is not a regular file");
+        }
+        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")
+                && isPem(Files.readAllBytes(file))
+                && !PosixFilePermissions.toString(Files.getPosixFilePermissions(file))
+                        .matches(
+                                Files.getOwner(file).getName().equals("root")
+                                        ? "....-----"
+                                        : "...------")) {
+            throw new IOException(file + " is open to other users; give it the mode 0600");
+        }
+    }
+
+    private static boolean isPem(byte[] content) {
+        return new String(content, StandardCharsets.ISO_8859_1).contains("-----BEGIN ");
+    }
+
+    private static PEMParser parserOf(byte[] content) {
+        return new PEMParser(new StringReader(new String(content, StandardCharsets.ISO_8859_1)));
+    }
+
+    private static List<Object> objectsIn(byte[] content) throws IOException {
+        List<Object> found = new ArrayList<>();
+        try (PEMParser parser = parserOf(content)) {
+            for (Object read = parser.readObject(); read != null; read = parser.readObject()) {
+                found.add(read);
+            }
+        }
+        return found;
+    }
+
+    /// DER has no label, so the first two fields tell the form. Only PKCS#8 names its algorithm.
+    private static Object derKey(byte[] content, X509Certificate certificate) throws IOException {
+        ASN1Sequence fields = ASN1Sequence.getInstance(content);
+        if (fields.getObjectAt(0) instanceof ASN1Sequence) {
+            return new PKCS8EncryptedPrivateKeyInfo(content);
+        }
+        if (fields.getObjectAt(1) instanceof ASN1Sequence) {
+            return PrivateKeyInfo.getInstance(fields);
+        }
+        return new PrivateKeyInfo(
+                SubjectPublicKeyInfo.getInstance(certificate.getPublicKey().getEncoded())
+                        .getAlgorithm(),
+                fields);
+    }
+
+    /// Returns a [PrivateKeyInfo] for any form of key, and another object as it is.
+    private static Object decrypted(Object read, char[] password)
+            throws IOException, PKCSException {
+        return switch (read) {
+            case PEMKeyPair pair -> pair.getPrivateKeyInfo();
+            case PEMEncryptedKeyPair pair ->
+                    pair.decryptKeyPair(new BcPEMDecryptorProvider(password)).getPrivateKeyInfo();
+            case PKCS8EncryptedPrivateKeyInfo info ->
+                    info.decryptPrivateKeyInfo(
+                            new JcePKCSPBEInputDecryptorProviderBuilder()
+                                    .setProvider(new BouncyCastleProvider())
+                                    .build(password));
+            default -> read;
+        };
     }
 
     static String signatureAlgorithm(PrivateKey key) {
@@ -85,10 +193,6 @@ final class PemFiles {
 
     static void write(Path file, PrivateKey key) throws IOException {
         replace(file, pem("PRIVATE KEY", key.getEncoded()), "rw-------");
-    }
-
-    private static String notTheKey(Path file) {
-        return file + " does not hold the unencrypted private key of its certificate";
     }
 
     private static boolean belongsTo(PrivateKey key, X509Certificate certificate)

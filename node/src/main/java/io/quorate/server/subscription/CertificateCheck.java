@@ -3,7 +3,6 @@ package io.quorate.server.subscription;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.internal.replication.ConnectionString;
-import io.quorate.sql.internal.replication.DriverOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
@@ -40,14 +39,13 @@ public final class CertificateCheck implements HostnameVerifier {
 
     private final ConnectionString target;
 
-    /// Called by the driver, with the result of [#driverProperties].
+    /// Called by the driver, with the result of [#addIfNeeded].
     public CertificateCheck(Properties properties) {
-        target = ConnectionString.parse(properties.getProperty(TARGET));
+        target = ConnectionString.unchecked(properties.getProperty(TARGET));
     }
 
-    /// Returns the [properties][DriverOptions#properties] of a connection, with this check if its options need it.
-    public static Properties driverProperties(ConnectionString given) {
-        ConnectionString target = RootCertificates.resolve(given, System.getenv());
+    /// Adds this check to the driver's properties of a connection whose options need it.
+    static void addIfNeeded(ConnectionString target, Properties properties) {
         Map<String, String> options = target.options();
         String mode = options.getOrDefault("sslmode", "prefer");
         if (hasRevocationLists(options)
@@ -56,7 +54,6 @@ public final class CertificateCheck implements HostnameVerifier {
                     ErrorCode.CONNECTION_FAILURE,
                     "sslcrl and sslcrldir need sslrootcert, and the sslmode require, verify-ca or verify-full");
         }
-        Properties properties = DriverOptions.properties(target);
         if (hasRevocationLists(options)
                 || (mode.equals(VERIFY_FULL) && options.containsKey("hostaddr"))) {
             // The driver calls a verifier only in this mode.
@@ -64,7 +61,6 @@ public final class CertificateCheck implements HostnameVerifier {
             properties.setProperty("sslhostnameverifier", CertificateCheck.class.getName());
             properties.setProperty(TARGET, target.toString());
         }
-        return properties;
     }
 
     @Override

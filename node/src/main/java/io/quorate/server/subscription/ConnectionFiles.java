@@ -32,6 +32,12 @@ public final class ConnectionFiles {
     /// @param environment may name the service file in `PGSERVICEFILE`
     public static ConnectionString resolve(
             ConnectionString given, Map<String, String> environment) {
+        return resolve(given, environment, Map.of());
+    }
+
+    /// @param defaults the options that apply if neither the string nor its service has them
+    public static ConnectionString resolve(
+            ConnectionString given, Map<String, String> environment, Map<String, String> defaults) {
         Map<String, String> options = new LinkedHashMap<>(given.options());
         try {
             String service = options.remove("service");
@@ -44,6 +50,7 @@ public final class ConnectionFiles {
                         .options()
                         .forEach(options::putIfAbsent);
             }
+            defaults.forEach(options::putIfAbsent);
             String passwords = options.remove("passfile");
             if (passwords != null && !options.containsKey("password")) {
                 password(new ConnectionString(options), Path.of(passwords))

@@ -19,7 +19,6 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.Driver;
 
 /// Opens a [JdbcPublisher].
 public record JdbcConnector(Env env) implements Publisher.Connector {
@@ -76,8 +75,7 @@ public record JdbcConnector(Env env) implements Publisher.Connector {
 
     private JdbcPublisher open(String url, Properties properties, Map<String, String> options) {
         try {
-            Connection connection =
-                    Check.present(new Driver().connect(url, properties), "the URL is the driver's");
+            Connection connection = Connections.open(url, properties);
             try {
                 return new JdbcPublisher(connection, env.clock(), options);
             } catch (SQLException | IOException | ReflectiveOperationException failure) {
@@ -93,7 +91,7 @@ public record JdbcConnector(Env env) implements Publisher.Connector {
     private static Properties propertiesOf(
             ConnectionString target, String application, boolean replicates) {
         Map<String, String> options = target.options();
-        Properties properties = CertificateCheck.driverProperties(target);
+        Properties properties = Connections.properties(target);
         properties.putIfAbsent("ApplicationName", application);
         // This one bounds the login, and is lifted afterwards.
         properties.setProperty("socketTimeout", options.getOrDefault("connect_timeout", "10"));

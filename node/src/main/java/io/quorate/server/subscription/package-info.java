@@ -1,4 +1,4 @@
-/// The connections of subscriptions to their publishers, through the PostgreSQL driver.
+/// The connections of subscriptions and commands to servers, through the PostgreSQL driver and with the options of libpq.
 @NullMarked
 package io.quorate.server.subscription;
 

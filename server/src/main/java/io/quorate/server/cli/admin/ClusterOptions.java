@@ -1,9 +1,9 @@
 package io.quorate.server.cli.admin;
 
+import io.quorate.server.subscription.Connections;
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.tools.ConnectionUrl;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -38,8 +38,7 @@ public final class ClusterOptions {
                 url.matches("jdbc:postgresql:(?!//).*")
                         ? url
                         : ConnectionUrl.parse(url).toJdbc(ConnectionUrl.DEFAULT_NAME);
-        return DriverManager.getConnection(
-                ConnectionUrl.completed(jdbc, System.getenv()), properties);
+        return Connections.open(ConnectionUrl.completed(jdbc, System.getenv()), properties);
     }
 
     /// For a command that spreads its work over the nodes. Each URL holds the password.

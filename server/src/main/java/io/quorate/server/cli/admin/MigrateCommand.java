@@ -2,26 +2,19 @@ package io.quorate.server.cli.admin;
 
 import io.quorate.common.env.MachineTasks;
 import io.quorate.common.env.Turns;
+import io.quorate.common.error.QuorateException;
 import io.quorate.server.migrate.Consent;
 import io.quorate.server.migrate.Migration;
 import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.Target;
-import io.quorate.tools.ConnectionUrl;
 import java.io.IOException;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.StringJoiner;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,10 +40,6 @@ public final class MigrateCommand {
 
     /// The options of all steps.
     abstract static class Step implements Callable<Integer> {
-        private static final Pattern HOST =
-                Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+\\])(?::(\\d{1,5}))?");
-        private static final int DEFAULT_PORT = 5432;
-
         @Spec private @Nullable CommandSpec spec;
 
         @Option(
@@ -125,50 +114,11 @@ public final class MigrateCommand {
         }
 
         private Source source() {
-            String usage = "--source is no address like postgresql://user@host:port/database";
-            ConnectionUrl url;
             try {
-                url = ConnectionUrl.parse(source);
-            } catch (IllegalArgumentException malformed) {
-                throw new IllegalArgumentException(usage, malformed);
+                return Source.parse(source, System.getenv("QUORATE_SOURCE_PASSWORD"), programs);
+            } catch (QuorateException invalid) {
+                throw new IllegalArgumentException("--source: " + invalid.message(), invalid);
             }
-            StringJoiner hosts = new StringJoiner(",");
-            StringJoiner ports = new StringJoiner(",");
-            for (String each : url.hosts()) {
-                Matcher host = HOST.matcher(each);
-                int port =
-                        !host.matches()
-                                ? 0
-                                : host.group(2) == null
-                                        ? DEFAULT_PORT
-                                        : Integer.parseInt(host.group(2));
-                if (port < 1 || port > 65_535 || url.database().isEmpty()) {
-                    throw new IllegalArgumentException(usage);
-                }
-                hosts.add(host.group(1).replaceAll("[\\[\\]]", ""));
-                ports.add(Integer.toString(port));
-            }
-            Map<String, String> options =
-                    new TreeMap<>(
-                            Map.of(
-                                    "host",
-                                    hosts.toString(),
-                                    "port",
-                                    ports.toString(),
-                                    "dbname",
-                                    decoded(url.database())));
-            url.options()
-                    .forEach((option, value) ->
-                            options.put(
-                                    option.replace("channelBinding", "channel_binding"),
-                                    decoded(value)));
-            options.computeIfAbsent("password", _ -> System.getenv("QUORATE_SOURCE_PASSWORD"));
-            return Source.of(options, programs);
-        }
-
-        /// As in libpq, a plus sign stands for itself.
-        private static String decoded(String text) {
-            return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.quorate.server.migrate.side;
 
+import io.quorate.server.subscription.Connections;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -26,7 +26,7 @@ final class PoolerCheck {
             return;
         }
         // A proxy has made up the cancel key. It is harmless if each client keeps its session.
-        try (Connection other = DriverManager.getConnection(url, properties)) {
+        try (Connection other = Connections.open(url, properties)) {
             for (int round = 0; round < ROUNDS; round++) {
                 if (processOf(connection) != process || processOf(other) == process) {
                     throw new SQLException(

@@ -1,7 +1,7 @@
 package io.quorate.server.migrate.side;
 
-import io.quorate.server.subscription.CertificateCheck;
 import io.quorate.server.subscription.ConnectionFiles;
+import io.quorate.server.subscription.Connections;
 import io.quorate.sql.internal.replication.ConnectionString;
 import io.quorate.sql.internal.replication.DriverOptions;
 import java.io.IOException;
@@ -10,12 +10,15 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The database to move or to follow, as the JDBC driver, `pg_dump` and a subscription address it.
 public record Source(ConnectionString address, DumpPrograms programs) {
     /// The longest wait for a lock that keeps neither readers nor writers out.
     public static final int LOCK_WAIT_MILLIS = 30_000;
+
+    private static final Map<String, String> DEFAULT_USER = Map.of("user", "quorate");
 
     /// The statements that Quorate's dumps of roles leave out.
     private static final String PASSWORDS =
@@ -36,15 +39,39 @@ public record Source(ConnectionString address, DumpPrograms programs) {
                 new DumpPrograms(programs));
     }
 
+    /// Reads the value of `--source`. The user is `quorate` unless the value or its service names one.
+    ///
+    /// @param password applies unless the value has one
+    public static Source parse(String text, @Nullable String password, @Nullable Path programs) {
+        Map<String, String> options =
+                new TreeMap<>(
+                        ConnectionString.parse(
+                                        text.replaceFirst("^jdbc:", "")
+                                                .replaceAll(
+                                                        "([?&])channelBinding=",
+                                                        "$1channel_binding="))
+                                .options());
+        options.computeIfAbsent("password", _ -> password);
+        Source source =
+                new Source(
+                        ConnectionFiles.resolve(
+                                new ConnectionString(options), System.getenv(), DEFAULT_USER),
+                        new DumpPrograms(programs));
+        List<String> _ = source.address().addresses();
+        if (source.database().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--source is no address like postgresql://user@host:port/database");
+        }
+        return source;
+    }
+
     public String database() {
         return address.options().getOrDefault("dbname", "");
     }
 
     public SqlClient connect() throws SQLException {
         return SqlClient.open(
-                DriverOptions.url(address),
-                CertificateCheck.driverProperties(address),
-                LOCK_WAIT_MILLIS);
+                DriverOptions.url(address), Connections.properties(address), LOCK_WAIT_MILLIS);
     }
 
     public Dump schema() throws IOException, InterruptedException {

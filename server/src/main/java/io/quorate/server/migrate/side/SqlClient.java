@@ -1,9 +1,9 @@
 package io.quorate.server.migrate.side;
 
+import io.quorate.server.subscription.Connections;
 import io.quorate.sql.internal.replication.DefaultTimeZone;
 import io.quorate.sql.internal.replication.LockLease;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -61,8 +61,7 @@ public final class SqlClient implements AutoCloseable {
         properties.setProperty(
                 "preferQueryMode",
                 properties.containsKey("replication") ? "simple" : "extendedForPrepared");
-        SqlClient client =
-                new SqlClient(DriverManager.getConnection(url, properties), lockWaitMillis > 0);
+        SqlClient client = new SqlClient(Connections.open(url, properties), lockWaitMillis > 0);
         try {
             PoolerCheck.requireOwnSession(client.connection, url, properties);
             client.execute("SET lock_timeout = " + lockWaitMillis + "; " + SETTINGS);

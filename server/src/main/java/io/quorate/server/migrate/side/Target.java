@@ -1,8 +1,7 @@
 package io.quorate.server.migrate.side;
 
+import io.quorate.server.subscription.Connections;
 import io.quorate.sql.internal.replication.ConnectionString;
-import io.quorate.sql.internal.replication.DriverOptions;
-import io.quorate.tools.ConnectionUrl;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
@@ -49,25 +49,18 @@ public final class Target {
 
     /// A database on all nodes, as libpq addresses it.
     public ConnectionString address(String name) {
-        List<Properties> nodes = urls.stream().map(Target::parse).toList();
-        Map<String, String> options = DriverOptions.optionsOf(nodes.getFirst());
-        if (nodes.getFirst().getProperty("ssl", "false").matches("(?i)true|")) {
-            options.putIfAbsent("sslmode", "verify-full");
+        List<Map<String, String>> nodes =
+                urls.stream().map(url -> Connections.optionsOf(url).options()).toList();
+        Map<String, String> options = new TreeMap<>(nodes.getFirst());
+        options.remove("passfile");
+        for (String list : List.of("host", "hostaddr", "port")) {
+            options.computeIfPresent(
+                    list,
+                    (_, _) ->
+                            nodes.stream()
+                                    .map(node -> node.getOrDefault(list, ""))
+                                    .collect(Collectors.joining(",")));
         }
-        // libpq applies its own rule, by the files of the machine on which it runs.
-        options.computeIfPresent(
-                "sslmode",
-                (_, mode) -> nodes.getFirst().getProperty(ConnectionUrl.GIVEN_SSL_MODE, mode));
-        options.put(
-                "host",
-                nodes.stream()
-                        .map(node -> node.getProperty("PGHOST").replaceAll("[\\[\\]]", ""))
-                        .collect(Collectors.joining(",")));
-        options.put(
-                "port",
-                nodes.stream()
-                        .map(node -> node.getProperty("PGPORT"))
-                        .collect(Collectors.joining(",")));
         options.put("dbname", name);
         return new ConnectionString(options);
     }

@@ -79,7 +79,6 @@ public record ConnectionString(Map<String, String> options) {
     /// The other options of libpq. An error may name them, since they are no part of a password.
     private static final Set<String> UNSUPPORTED =
             Set.of(
-                    "requiressl",
                     "sslkeylogfile",
                     "min_protocol_version",
                     "max_protocol_version",
@@ -95,7 +94,7 @@ public record ConnectionString(Map<String, String> options) {
                     "(?s)\\s*+(\\w++)\\s*+=\\s*+(?:'((?:[^'\\\\]++|\\\\.)*+)'|(?!')((?:[^\\s\\\\]++|\\\\.)*+))\\s*+");
     private static final Pattern URI_PARTS =
             Pattern.compile(
-                    "postgres(?:ql)?://(?:([^:@/?]*+)(?::([^@/]*+))?@)?([^@/?]*+)(?:/([^@?]*+))?(?:\\?([^@]*+))?");
+                    "postgres(?:ql)?://(?:([^:@/?]*+)(?::([^@/]*+))?@)?([^@/?]*+)(?:/([^@?]*+))?(?:\\?(.*))?");
     private static final Pattern ADDRESS = Pattern.compile("(?:\\[([^]]*+)]|([^:]*+))(?::(.*))?");
 
     public ConnectionString {
@@ -117,6 +116,20 @@ public record ConnectionString(Map<String, String> options) {
     /// Checks the options as [#parse] does.
     public static ConnectionString of(Map<String, String> options) {
         return parse(new ConnectionString(options).withPasswords());
+    }
+
+    /// Reads the result of [#toString] back, without checking its values.
+    public static ConnectionString unchecked(String text) {
+        return among(ofPairs(text));
+    }
+
+    /// Takes the supported options among the entries, without checking their values.
+    public static ConnectionString among(Map<String, String> entries) {
+        Map<String, String> options = new LinkedHashMap<>();
+        entries.forEach((name, value) -> put(options, name, value));
+        options.keySet().retainAll(KNOWN.keySet());
+        options.values().removeIf(String::isEmpty);
+        return new ConnectionString(options);
     }
 
     /// Each server as `host:port`, in the order in which they are tried.
@@ -189,7 +202,8 @@ public record ConnectionString(Map<String, String> options) {
             if (!pair.region(at, text.length()).lookingAt()) {
                 throw invalid("expected name=value at character " + (at + 1));
             }
-            options.put(
+            put(
+                    options,
                     pair.group(1),
                     pair.group(pair.group(2) == null ? 3 : 2).replaceAll("(?s)\\\\(.)", "$1"));
         }
@@ -220,13 +234,24 @@ public record ConnectionString(Map<String, String> options) {
         options.put("password", decoded(uri.group(2)));
         for (String parameter : Objects.requireNonNullElse(uri.group(5), "").split("&", -1)) {
             String[] parts = parameter.split("=", 2);
-            if (parts.length == 2) {
-                options.put(decoded(parts[0]), decoded(parts[1]));
+            if (parameter.equals("ssl=true")) {
+                options.put("sslmode", "require");
+            } else if (parts.length == 2) {
+                put(options, decoded(parts[0]), decoded(parts[1]));
             } else if (!parameter.isEmpty()) {
                 throw invalid("a parameter of the URI has no value");
             }
         }
         return options;
+    }
+
+    /// Sets an option. `requiressl` is the older form of `sslmode`.
+    private static void put(Map<String, String> options, String name, String value) {
+        if (name.equals("requiressl")) {
+            options.put("sslmode", value.startsWith("1") ? "require" : "prefer");
+        } else {
+            options.put(name, value);
+        }
     }
 
     private static String decoded(@Nullable String part) {

@@ -9,8 +9,12 @@ import java.util.TreeMap;
 /// Translates a connection string for the JDBC driver. Only the listed options become properties, since others load classes or
 /// write files.
 public final class DriverOptions {
+    /// The driver ignores this property. Its own `targetServerType` takes a read-only session for a standby.
+    public static final String SESSION_ATTRIBUTES = "target_session_attrs";
+
     private static final Map<String, String> PROPERTIES =
             Map.ofEntries(
+                    Map.entry(SESSION_ATTRIBUTES, SESSION_ATTRIBUTES),
                     Map.entry("user", "user"),
                     Map.entry("password", "password"),
                     Map.entry("options", "options"),
@@ -45,14 +49,6 @@ public final class DriverOptions {
                 properties.setProperty(property, options.get(option));
             }
         });
-        properties.setProperty(
-                "targetServerType",
-                switch (options.getOrDefault("target_session_attrs", "any")) {
-                    case "read-write", "primary" -> "primary";
-                    case "read-only", "standby" -> "secondary";
-                    case "prefer-standby" -> "preferSecondary";
-                    default -> "any";
-                });
         properties.setProperty(
                 "loadBalanceHosts",
                 String.valueOf("random".equals(options.get("load_balance_hosts"))));

@@ -24,6 +24,13 @@ class ConnectionStringTest {
     }
 
     @Test
+    void olderSpellingsAndAtSignsInParametersAreRead() {
+        assertThat(ConnectionString.parse("postgres://h/d?user=u@srv&ssl=true"))
+                .isEqualTo(ConnectionString.parse("host=h dbname=d user=u@srv requiressl=1"))
+                .hasToString("host=h dbname=d user=u@srv sslmode=require");
+    }
+
+    @Test
     void optionsOfLibpqAreAcceptedOrNamed() {
         String text =
                 "host=db hostaddr=127.0.0.1 keepalives=0 keepalives_idle=30 gssencmode=disable";

@@ -145,11 +145,11 @@ final class SubscriptionOptions {
 
     Subscription applyTo(Subscription old) {
         Verb verb = statement.verb();
+        // Older releases read the plain form of a connection string, but not every spelling.
         String connection =
                 verb == Verb.CREATE || verb == Verb.CONNECTION
-                        ? statement.connection()
+                        ? ConnectionString.parse(statement.connection()).withPasswords()
                         : old.connection();
-        ConnectionString _ = ConnectionString.parse(connection);
         boolean isEnabled = verb == Verb.ENABLE || (old.isEnabled() && verb != Verb.DISABLE);
         String slot = slot(old.slot());
         if (isEnabled && slot == null) {

@@ -149,6 +149,10 @@ public final class SourceServer implements AutoCloseable {
         control("pg_ctl", "-l", "log", "-m", "immediate", "restart");
     }
 
+    void restart() throws IOException {
+        control("pg_ctl", "-l", "log", "-m", "fast", "restart");
+    }
+
     /// PostgreSQL refuses to run as root.
     private void control(String program, String... arguments) throws IOException {
         List<String> command =

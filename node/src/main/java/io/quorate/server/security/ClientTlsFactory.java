@@ -1,0 +1,168 @@
+package io.quorate.server.security;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Properties;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedKeyManager;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.jdbc.SslMode;
+import org.postgresql.ssl.LibPQFactory;
+import org.postgresql.ssl.NonValidatingFactory;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.PSQLState;
+
+/// The JDBC driver's TLS, with a client key in any form that libpq reads. The driver creates one
+/// for each connection.
+public final class ClientTlsFactory extends LibPQFactory {
+    private final ClientKey key;
+
+    /// Called by the driver, with the result of [#addIfNeeded].
+    public ClientTlsFactory(Properties properties)
+            throws PSQLException, IOException, GeneralSecurityException {
+        super(properties);
+        key = new ClientKey(properties);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(new KeyManager[] {key}, trustOf(properties), null);
+        factory = context.getSocketFactory();
+    }
+
+    /// Names this factory in the driver's properties of a connection that has a client certificate.
+    /// The driver itself reads a PKCS#12 file.
+    public static void addIfNeeded(Properties properties) {
+        if ((properties.containsKey("sslcert") || Files.exists(inHome("postgresql.crt")))
+                && !properties.getProperty("sslkey", "").matches("(?is).*\\.(p12|pfx)")) {
+            properties.setProperty("sslfactory", ClientTlsFactory.class.getName());
+        }
+    }
+
+    /// The driver calls this after the handshake.
+    @Override
+    public void throwKeyManagerException() throws PSQLException {
+        IOException failure = key.failure;
+        if (failure != null) {
+            throw new PSQLException(
+                    "could not load the client certificate: " + failure.getMessage(),
+                    PSQLState.CONNECTION_FAILURE,
+                    failure);
+        }
+    }
+
+    private static TrustManager[] trustOf(Properties properties)
+            throws PSQLException, IOException, GeneralSecurityException {
+        if (!SslMode.of(properties).verifyCertificate()) {
+            return new TrustManager[] {new NonValidatingFactory.NonValidatingTM()};
+        }
+        KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());
+        roots.load(null, null);
+        for (X509Certificate root :
+                PemFiles.certificates(fileOf(properties, "sslrootcert", "root.crt"))) {
+            roots.setCertificateEntry("root " + roots.size(), root);
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(roots);
+        return trust.getTrustManagers();
+    }
+
+    private static Path fileOf(Properties properties, String option, String defaultName) {
+        String named = properties.getProperty(option);
+        return named == null ? inHome(defaultName) : Path.of(named);
+    }
+
+    private static Path inHome(String name) {
+        return Path.of(System.getProperty("user.home"), ".postgresql", name);
+    }
+
+    /// Reads the certificate and its key when a server asks for one of their issuer.
+    private static final class ClientKey extends X509ExtendedKeyManager {
+        private static final String ALIAS = "client";
+
+        private final Path certificateFile;
+        private final Path keyFile;
+        private final boolean isKeyNamed;
+        private final String password;
+
+        private List<X509Certificate> chain = List.of();
+        private @Nullable PrivateKey key;
+        private @Nullable IOException failure;
+
+        ClientKey(Properties properties) {
+            certificateFile = fileOf(properties, "sslcert", "postgresql.crt");
+            // The second name is the driver's default.
+            String defaultKey =
+                    Files.exists(inHome("postgresql.pk8")) ? "postgresql.pk8" : "postgresql.key";
+            keyFile = fileOf(properties, "sslkey", defaultKey);
+            isKeyNamed = properties.containsKey("sslkey");
+            password = properties.getProperty("sslpassword", "");
+        }
+
+        @Override
+        public @Nullable String chooseClientAlias(
+                String[] keyTypes, Principal @Nullable [] issuers, @Nullable Socket socket) {
+            if (failure != null
+                    || !Files.exists(certificateFile)
+                    || !(isKeyNamed || Files.exists(keyFile))) {
+                return null;
+            }
+            try {
+                chain = PemFiles.certificates(certificateFile);
+                if (!List.of(keyTypes).contains(chain.getFirst().getPublicKey().getAlgorithm())
+                        || !isIssuedByAny(issuers)) {
+                    return null;
+                }
+                PemFiles.requirePrivate(keyFile);
+                key = PemFiles.key(keyFile, chain.getFirst(), password);
+                return ALIAS;
+            } catch (IOException unreadable) {
+                failure = unreadable;
+                return null;
+            }
+        }
+
+        /// A server refuses a certificate of another authority even where it needs none.
+        private boolean isIssuedByAny(Principal @Nullable [] issuers) {
+            return issuers == null
+                    || issuers.length == 0
+                    || chain.stream()
+                            .map(X509Certificate::getIssuerX500Principal)
+                            .anyMatch(List.of(issuers)::contains);
+        }
+
+        @Override
+        public X509Certificate[] getCertificateChain(String alias) {
+            return chain.toArray(X509Certificate[]::new);
+        }
+
+        @Override
+        public @Nullable PrivateKey getPrivateKey(String alias) {
+            return key;
+        }
+
+        @Override
+        public String[] getClientAliases(String keyType, Principal @Nullable [] issuers) {
+            return new String[] {ALIAS};
+        }
+
+        @Override
+        public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
+            return new String[0];
+        }
+
+        @Override
+        public @Nullable String chooseServerAlias(
+                String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
+            return null;
+        }
+    }
+}
