@@ -59,7 +59,9 @@ services:
         fi
         exec sleep infinity
     healthcheck:
-      disable: true
+      test: ["CMD", "test", "-e", "/var/lib/quorate/bootstrapped"]
+      interval: 10s
+      start_period: 120s
     volumes: ["init:/var/lib/quorate", "certs:/etc/quorate/certs:ro"]
     depends_on:
       certificates:

@@ -113,6 +113,14 @@ final class ComposeFileIT {
         }
     }
 
+    /// `docker compose up --wait` fails for a running service whose health check is disabled.
+    @Test
+    void initIsHealthyOnceItHasBootstrapped() throws IOException {
+        assertThat(((Map<?, ?>) service("init").get("healthcheck")).get("test"))
+                .isEqualTo(List.of("CMD", "test", "-e", VOLUME + "/bootstrapped"));
+        assertThat(list("init", "entrypoint").getLast()).contains(">" + VOLUME + "/bootstrapped");
+    }
+
     /// Runs the script of the service `init` until it becomes idle.
     private static String init(Installation installation, List<Integer> ports) throws IOException {
         ProcessBuilder builder = installation.quorate(Map.of());
