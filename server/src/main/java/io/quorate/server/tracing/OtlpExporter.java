@@ -6,6 +6,7 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.TraceFlags;
 import io.opentelemetry.api.trace.TraceState;
+import io.opentelemetry.api.trace.TraceStateBuilder;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
@@ -24,6 +25,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
@@ -57,7 +60,11 @@ public final class OtlpExporter implements AutoCloseable {
                 OtlpHttpSpanExporter.builder().setEndpoint(target.toString()).build();
         provider =
                 SdkTracerProvider.builder()
-                        .addResource(Resource.builder().put("service.name", "quorate").build())
+                        .addResource(
+                                Resource.builder()
+                                        .put("service.name", "quorate")
+                                        .put("service.instance.id", UUID.randomUUID().toString())
+                                        .build())
                         .setSampler(Sampler.alwaysOn())
                         .setIdGenerator(new Ids())
                         .addSpanProcessor(
@@ -69,8 +76,8 @@ public final class OtlpExporter implements AutoCloseable {
         tracer = provider.get("io.quorate");
     }
 
-    public void export(TransactionTrace trace) {
-        ScopedValue.where(TRACE_ID, trace.id()).run(() -> enqueue(trace));
+    public void export(TransactionTrace trace, Map<TraceParent, String> states) {
+        ScopedValue.where(TRACE_ID, trace.id()).run(() -> enqueue(trace, states));
     }
 
     /// Sends the queued spans, unless that takes long.
@@ -80,7 +87,7 @@ public final class OtlpExporter implements AutoCloseable {
         libraryLog.removeHandler(logBridge);
     }
 
-    private void enqueue(TransactionTrace trace) {
+    private void enqueue(TransactionTrace trace, Map<TraceParent, String> states) {
         Instant origin = Instant.ofEpochMilli(trace.startMillis());
         List<Span> spans = new ArrayList<>();
         for (Entry entry : trace.spans()) {
@@ -96,7 +103,7 @@ public final class OtlpExporter implements AutoCloseable {
                                     Context.root()
                                             .with(
                                                     isTop
-                                                            ? spanOf(caller)
+                                                            ? spanOf(caller, states)
                                                             : spans.get(entry.parent() - 1)))
                             .setSpanKind(isTop ? SpanKind.SERVER : SpanKind.INTERNAL)
                             .setStartTimestamp(start)
@@ -110,7 +117,7 @@ public final class OtlpExporter implements AutoCloseable {
         }
     }
 
-    private static Span spanOf(@Nullable TraceParent caller) {
+    private static Span spanOf(@Nullable TraceParent caller, Map<TraceParent, String> states) {
         return caller == null
                 ? Span.getInvalid()
                 : Span.wrap(
@@ -118,7 +125,19 @@ public final class OtlpExporter implements AutoCloseable {
                                 caller.traceId(),
                                 caller.spanId(),
                                 TraceFlags.getSampled(),
-                                TraceState.getDefault()));
+                                stateOf(states.getOrDefault(caller, ""))));
+    }
+
+    /// The builder puts each member first, and leaves out those that are invalid.
+    private static TraceState stateOf(String text) {
+        TraceStateBuilder state = TraceState.builder();
+        for (String member : List.of(text.split(",", -1)).reversed()) {
+            String[] parts = member.strip().split("=", 2);
+            if (parts.length == 2) {
+                state.put(parts[0], parts[1]);
+            }
+        }
+        return state.build();
     }
 
     private static void describeSession(TransactionTrace trace, Span span) {
@@ -140,6 +159,7 @@ public final class OtlpExporter implements AutoCloseable {
         String sqlState = entry.sqlState();
         if (sqlState != null) {
             span.setAttribute("db.response.status_code", sqlState);
+            span.setAttribute("error.type", sqlState);
             span.setStatus(StatusCode.ERROR);
         }
         LockWait lock = entry.lock();

@@ -391,7 +391,7 @@ public final class QuorateSql
 
     /// For Quorate's own modules, as [#loginLog].
     @Override
-    public void exportTracesTo(Consumer<TransactionTrace> exporter) {
+    public void exportTracesTo(TransactionTrace.Exporter exporter) {
         services.monitor().exportTracesTo(exporter);
     }
 

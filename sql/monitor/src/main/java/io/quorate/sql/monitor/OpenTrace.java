@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The trace of a transaction while it is recorded. For the session's thread until [#end].
 final class OpenTrace {
+    /// The most callers of one transaction whose `tracestate` is kept.
+    private static final int STATES_MAX = 1_024;
+
     private static final int STATEMENT_CHARS_MAX = 500;
 
     private final Env env;
@@ -34,6 +37,7 @@ final class OpenTrace {
 
     // By the ids of spans.
     private final Map<Integer, TraceParent> traceParents = new HashMap<>();
+    private final Map<TraceParent, String> traceStates = new HashMap<>();
     private final Map<Integer, String> sqlStates = new HashMap<>();
 
     private boolean isInStatement;
@@ -65,8 +69,15 @@ final class OpenTrace {
         return !traceParents.isEmpty();
     }
 
+    /// Looked up by key only.
+    Map<TraceParent, String> traceStates() {
+        return traceStates;
+    }
+
     /// Begins the span of a statement, unless an earlier message of the statement has.
-    void openStatement(@Nullable TraceParent parent) {
+    ///
+    /// @param state the `tracestate` beside `parent`
+    void openStatement(@Nullable TraceParent parent, @Nullable String state) {
         if (!isInStatement) {
             isInStatement = true;
             trace.openSpan(env);
@@ -74,11 +85,14 @@ final class OpenTrace {
         if (parent != null) {
             traceParents.putIfAbsent(rootId, parent);
             traceParents.put(trace.spanId(), parent);
+            if (state != null && traceStates.size() < STATES_MAX) {
+                traceStates.put(parent, state);
+            }
         }
     }
 
     void closeStatement(String sql, boolean controlsTransaction, @Nullable String sqlState) {
-        openStatement(null);
+        openStatement(null, null);
         statements++;
         String text =
                 trace.spanId() > 0

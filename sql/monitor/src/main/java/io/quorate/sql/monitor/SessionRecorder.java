@@ -239,7 +239,7 @@ public final class SessionRecorder {
             openTrace = new OpenTrace(env, trace);
         }
         if (openTrace != null) {
-            openTrace.openStatement(parent);
+            openTrace.openStatement(parent, parent == null ? null : TraceParent.stateOf(sql));
         }
     }
 

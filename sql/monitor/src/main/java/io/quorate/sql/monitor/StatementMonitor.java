@@ -50,7 +50,7 @@ public final class StatementMonitor {
     private final AtomicLong lastRecordNumber = new AtomicLong();
     private final List<Consumer<SlowStatement>> listeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<Wait>> waitListeners = new CopyOnWriteArrayList<>();
-    private volatile @Nullable Consumer<TransactionTrace> exporter;
+    private volatile TransactionTrace.@Nullable Exporter exporter;
 
     /// @param nodes all of the cluster
     /// @param catalog gives null until the node has read one
@@ -106,7 +106,7 @@ public final class StatementMonitor {
     }
 
     /// See [TransactionTrace.Source].
-    public void exportTracesTo(Consumer<TransactionTrace> newExporter) {
+    public void exportTracesTo(TransactionTrace.Exporter newExporter) {
         exporter = newExporter;
     }
 
@@ -231,9 +231,9 @@ public final class StatementMonitor {
                     TransactionTrace trace = ended.assemble(spans, owner, describe);
                     records.add(trace);
                     published.complete(trace);
-                    Consumer<TransactionTrace> target = exporter;
+                    TransactionTrace.Exporter target = exporter;
                     if (target != null) {
-                        target.accept(trace);
+                        target.export(trace, ended.traceStates());
                     }
                 };
         try {

@@ -1,8 +1,8 @@
 package io.quorate.sql.internal.trace;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +23,13 @@ public record TransactionTrace(
     public interface Source {
         /// From now on a sampled `traceparent` starts a trace too.
         ///
-        /// @param exporter gets each finished trace, and must not block
-        void exportTracesTo(Consumer<TransactionTrace> exporter);
+        void exportTracesTo(Exporter exporter);
+    }
+
+    /// Gets each finished trace, and must not block.
+    public interface Exporter {
+        /// @param states the `tracestate` of each caller that gave one
+        void export(TransactionTrace trace, Map<TraceParent, String> states);
     }
 
     /// A span.

@@ -20,8 +20,18 @@ class TraceParentTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"01#", "cc#-later-fields"})
+    void aLaterVersionGivesItsKnownFields(String form) {
+        assertThat(
+                        TraceParent.of(
+                                "/*traceparent='" + form.replace("#", VALUE.substring(2)) + "'*/"))
+                .hasToString(VALUE);
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
+                "SELECT 1 /*traceparent='ff-0123456789abcdef0123456789abcdef-00000000000000a1-01'*/",
                 "SELECT $$/*traceparent='#'*/$$",
                 "SELECT 1 /*traceparent='#0'*/",
                 "SELECT 1 /*traceparent='#'",

@@ -81,7 +81,14 @@ final class TraceExportTest {
                 .singleElement()
                 .asString()
                 .contains("SELECT k FROM t");
-        assertThat(spans.toString()).contains("23505").doesNotContain("secret", "unsampled");
+        assertThat(spans)
+                .filteredOn(span -> span.trace().equals(TRACE))
+                .allMatch(span -> span.text().contains("shop=a1,pay=b2"));
+        assertThat(fields(fields(requests, 1), 1))
+                .allMatch(resource -> resource.toStringUtf8().contains("service.instance.id"));
+        assertThat(spans.toString())
+                .contains("23505", "error.type")
+                .doesNotContain("secret", "unsampled");
     }
 
     /// Returns the id of a trace that has no caller.
@@ -112,7 +119,13 @@ final class TraceExportTest {
     }
 
     private static String comment(String caller, String flags) {
-        return " /*traceparent='00-" + TRACE + "-" + caller + "-" + flags + "'*/";
+        return " /*traceparent='00-"
+                + TRACE
+                + "-"
+                + caller
+                + "-"
+                + flags
+                + "',tracestate='shop%3Da1%2Cpay%3Db2'*/";
     }
 
     /// A request has resources in field 1, these have scopes in field 2, and those have spans in field 2.
