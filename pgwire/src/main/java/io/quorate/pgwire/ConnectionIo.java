@@ -229,6 +229,17 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         }
     }
 
+    /// Whether the client keeps up with what is sent.
+    boolean isWritable() {
+        return channel.isWritable();
+    }
+
+    /// Hands a small buffer to the event loop, and empties it.
+    void sendWithoutWaiting(ByteWriter buffer) {
+        writeLater(ByteBuffer.wrap(buffer.backingArray(), 0, buffer.length()));
+        buffer.clear();
+    }
+
     /// How often a buffer has been sent.
     long sends() {
         return sends;

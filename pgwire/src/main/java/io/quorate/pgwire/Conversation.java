@@ -2,6 +2,7 @@ package io.quorate.pgwire;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Clock;
+import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
@@ -37,6 +38,7 @@ final class Conversation {
     /// Which settings were compared with those reported last.
     private Map<String, String> settingsSeen = Map.of();
 
+    private final Env env;
     private final Clock clock;
     private final Supplier<@Nullable QuorateException> termination;
     private final UnaryOperator<QuorateException> diagnosis;
@@ -52,7 +54,7 @@ final class Conversation {
     private boolean idle = true;
 
     Conversation(
-            Clock clock,
+            Env env,
             Session session,
             ConnectionIo io,
             ReplyWriter reply,
@@ -63,7 +65,8 @@ final class Conversation {
             ConnectionDrain drain) {
         this.drain = drain;
         this.diagnosis = diagnosis;
-        this.clock = clock;
+        this.env = env;
+        clock = env.clock();
         this.termination = termination;
         this.session = session;
         this.io = io;
@@ -78,8 +81,11 @@ final class Conversation {
         }
         if (session instanceof NoticeSender sender) {
             sender.sendNoticesTo(notice -> {
-                reply.notice(notice);
-                io.send(reply.buffer());
+                // During a stream, a ReplicationFlow may write from another thread.
+                synchronized (reply) {
+                    reply.notice(notice);
+                    io.send(reply.buffer());
+                }
             });
         }
     }
@@ -183,7 +189,7 @@ final class Conversation {
                             ? replication.runCommand(sql)
                             : null;
             if (replicated != null) {
-                new ReplicationFlow(io, reply, drain).answer(replicated);
+                new ReplicationFlow(env, io, reply, drain).answer(replicated);
                 session.sync();
                 complete(new Outcome.Complete(replicated.tag()));
                 ready();

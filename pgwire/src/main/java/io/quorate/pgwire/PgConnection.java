@@ -303,7 +303,7 @@ final class PgConnection implements Client {
     private void serve(Session session, Map<String, String> reported) {
         Conversation conversation =
                 new Conversation(
-                        env.clock(),
+                        env,
                         session,
                         io,
                         reply,

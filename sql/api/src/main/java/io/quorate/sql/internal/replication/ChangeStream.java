@@ -8,6 +8,10 @@ public interface ChangeStream extends AutoCloseable {
     /// Null if there is none at the moment.
     @Nullable ByteSlice next();
 
+    /// Returns a keepalive that may follow the results of all earlier calls of [#next]. For another thread, while a call of
+    /// [#next] waits for the cluster.
+    ByteSlice interimKeepalive();
+
     /// How long to wait for the client's messages before [#next] is called again.
     long pauseNanos();
 

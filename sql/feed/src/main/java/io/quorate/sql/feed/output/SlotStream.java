@@ -45,6 +45,9 @@ public final class SlotStream implements ChangeStream {
     /// True at first, which clears the feedback of the slot's previous stream.
     private boolean hasUnsavedStatistics = true;
 
+    /// The decoder's position when [#next] was last called.
+    private volatile long returnedUntil;
+
     private long keepaliveNanos;
     private long heardNanos;
     private long checkedNanos;
@@ -78,10 +81,12 @@ public final class SlotStream implements ChangeStream {
         checkedNanos = now;
         heardNanos = now;
         pollNanos = now;
+        returnedUntil = decoder.position();
     }
 
     @Override
     public @Nullable ByteSlice next() {
+        returnedUntil = decoder.position();
         long now = env.clock().nanos();
         tendSlot(now);
         boolean asksForReply =
@@ -167,9 +172,18 @@ public final class SlotStream implements ChangeStream {
         isKeepaliveDue = false;
         hasSentSinceKeepalive = false;
         keepaliveNanos = now;
+        return keepaliveAt(decoder.position(), asksForReply);
+    }
+
+    @Override
+    public ByteSlice interimKeepalive() {
+        return keepaliveAt(returnedUntil, false);
+    }
+
+    private ByteSlice keepaliveAt(long position, boolean asksForReply) {
         ByteWriter out = new ByteWriter();
         out.putByte('k');
-        out.putLong(decoder.position());
+        out.putLong(position);
         out.putLong(DateTimes.fromWallMillis(env.clock().wallMillis()));
         out.putBoolean(asksForReply);
         return out.intoSlice();

@@ -19,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import org.postgresql.PGConnection;
 import org.postgresql.replication.LogSequenceNumber;
 import org.postgresql.replication.PGReplicationStream;
-import org.postgresql.util.PSQLException;
 
 /// Streams the workload's tables from a replication slot, and resumes on the next node when a stream breaks. Each counter
 /// must rise in steps of one, and each entry must arrive once.
@@ -87,19 +86,12 @@ final class SlotConsumer implements AutoCloseable {
                     try {
                         stream(urls.get(attempts++ % urls.size()));
                     } catch (SQLException broken) {
-                        if (!TRANSIENT.contains(broken.getSQLState()) && !isReadTimeout(broken)) {
+                        if (!TRANSIENT.contains(broken.getSQLState())) {
                             throw new AssertionError("the stream failed", broken);
                         }
                     }
                     return isClosed;
                 });
-    }
-
-    /// The driver ends a stream that is silent for its status interval, and then fails to send its status.
-    private static boolean isReadTimeout(SQLException broken) {
-        return "55000".equals(broken.getSQLState())
-                && broken instanceof PSQLException driver
-                && driver.getServerErrorMessage() == null;
     }
 
     private void stream(String url) throws SQLException {
