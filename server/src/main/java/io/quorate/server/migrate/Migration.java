@@ -75,7 +75,7 @@ public final class Migration {
                     subscribe(move);
                     LastStatements last = Standby.record(move);
                     copy(move);
-                    Sequences.copy(move.forward());
+                    Sequences.copyUnfollowed(move);
                     last.refreshViews(move.to(), out);
                     out.accept(
                             "Subscription %s keeps the standby %s current."
@@ -100,7 +100,7 @@ public final class Migration {
                     }
                     replication.follow(recopied);
                     replication.catchUp();
-                    Sequences.copy(move.forward());
+                    Sequences.copyUnfollowed(move);
                     LargeObjectCopy.whileWritten(move.forward());
 
                     RowComparison rows = new RowComparison(move.forward());

@@ -5,6 +5,7 @@ import io.quorate.server.migrate.side.Baseline;
 import io.quorate.server.migrate.side.Checksum;
 import io.quorate.server.migrate.side.DatabaseSetting;
 import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.OlderLocales;
 import io.quorate.server.migrate.side.PresentedVersion;
 import io.quorate.server.migrate.side.SqlClient;
 import java.io.IOException;
@@ -220,7 +221,10 @@ final class SchemaComparison {
             throws SQLException, IOException, InterruptedException {
         String staging = move.target().clearStaging(move.to());
         new SchemaCopy(move.target(), findings, move.out())
-                .database(schema, staging, PresentedVersion.of(move.target()));
+                .database(
+                        OlderLocales.of(move.to()).keptIn(schema),
+                        staging,
+                        PresentedVersion.of(move.target()));
         try (SqlClient client = move.target().connect(staging)) {
             for (String statement : schema.afterRows()) {
                 findings.attempt(client, statement, statement);

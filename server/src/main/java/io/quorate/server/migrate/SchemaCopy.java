@@ -2,6 +2,7 @@ package io.quorate.server.migrate;
 
 import io.quorate.server.migrate.Findings.Kind;
 import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.OlderLocales;
 import io.quorate.server.migrate.side.PresentedVersion;
 import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.SqlClient;
@@ -77,8 +78,12 @@ final class SchemaCopy {
 
     /// Creates the dumped database with the version of PostgreSQL that suits its source.
     void database(Dump schema, String name, Source source) throws SQLException, IOException {
+        OlderLocales older;
+        try (SqlClient from = source.connect()) {
+            older = OlderLocales.of(from);
+        }
         database(
-                schema,
+                older.keptIn(schema),
                 name,
                 PresentedVersion.choose(
                         source, note -> findings.add(Kind.NOTE, note, source.database())));

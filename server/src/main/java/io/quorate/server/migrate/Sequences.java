@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// Reads and sets sequences, which no stream carries.
@@ -27,13 +27,26 @@ final class Sequences {
                     LEFT JOIN pg_attribute ON attrelid = used.relation AND attnum = used.number AND atttypid::regtype::text IN ('smallint', 'integer', 'bigint', 'numeric')
                     """;
 
+    /// A promotion skips this many values, but at most one in [#MARGIN_PARTS] of those that remain.
+    private static final int MARGIN_VALUES = 1_000;
+
+    private static final int MARGIN_PARTS = 100;
+
+    /// Skips values of a sequence, and returns the last of them. `numeric` keeps the distances from overflowing.
+    private static final String MARGIN =
+            """
+            SELECT CASE WHEN skipped > 0 THEN setval(seqrelid::regclass, (used + skipped * seqincrement)::int8) ELSE used END
+            FROM pg_sequence, %s s,
+                LATERAL (SELECT s.last_value::numeric - CASE WHEN s.is_called THEN 0 ELSE seqincrement END) drawn (used),
+                LATERAL (SELECT least(%d, div(CASE WHEN seqincrement > 0 THEN seqmax ELSE seqmin END - used, seqincrement::numeric * %d))) margin (skipped)
+            WHERE seqrelid = ?::regclass
+            """;
+
     private Sequences() {}
 
     /// The arguments of `setval` for each sequence.
     static List<List<String>> read(SqlClient side) throws SQLException {
-        List<String> names =
-                side.column(
-                        SourceTable.RELATIONS + "SELECT name FROM relation WHERE relkind = 'S'");
+        List<String> names = names(side);
         List<List<String>> sequences = new ArrayList<>();
         for (int from = 0; from < names.size(); from += SEQUENCES_PER_QUERY) {
             sequences.addAll(
@@ -51,11 +64,26 @@ final class Sequences {
         return sequences;
     }
 
+    private static List<String> names(SqlClient side) throws SQLException {
+        return side.column(SourceTable.RELATIONS + "SELECT name FROM relation WHERE relkind = 'S'");
+    }
+
     /// Sets the sequences that differ.
     static void copy(Direction sides) throws SQLException {
+        copy(sides, true);
+    }
+
+    /// Sets the sequences that the target does not follow by itself. A standby follows those in use, and a value that was read
+    /// a moment ago would put one behind its rows.
+    static void copyUnfollowed(Move move) throws SQLException {
+        copy(move.forward(), !move.isStandby());
+    }
+
+    private static void copy(Direction sides, boolean includesUsed) throws SQLException {
         Set<List<String>> present = Set.copyOf(read(sides.target()));
         for (List<String> sequence : read(sides.source())) {
-            if (present.contains(sequence)) {
+            if (present.contains(sequence)
+                    || (!includesUsed && Boolean.parseBoolean(sequence.get(2)))) {
                 continue;
             }
             if (sides.target()
@@ -72,15 +100,22 @@ final class Sequences {
         sides.out().accept("Sequences are set");
     }
 
-    /// Moves each sequence past the values in its columns, and returns those that have no such column.
-    static Set<String> advancePastRows(SqlClient side) throws SQLException {
-        Set<String> unknown = new TreeSet<>();
+    /// Moves each sequence past the values that the transactions of a lost primary have probably drawn.
+    static void addMargin(SqlClient side, Consumer<String> out) throws SQLException {
+        advancePastRows(side);
+        for (String name : names(side)) {
+            String last = side.value(MARGIN.formatted(name, MARGIN_VALUES, MARGIN_PARTS), name);
+            out.accept("Sequence %s continues after %s".formatted(name, last));
+        }
+    }
+
+    /// Moves each sequence past the values in its columns. Release 0.5.0 did not follow sequences, and a value may have been
+    /// inserted without one.
+    private static void advancePastRows(SqlClient side) throws SQLException {
         for (List<String> use : side.rows(COLUMNS)) {
             String name = use.get(0);
             boolean ascends = Boolean.parseBoolean(use.get(1));
-            if (use.get(4).isEmpty()) {
-                unknown.add(name);
-            } else {
+            if (!use.get(4).isEmpty()) {
                 String last =
                         "SELECT %s(%s)::int8 FROM %s WHERE %2$s BETWEEN %s AND %s"
                                 .formatted(
@@ -95,6 +130,5 @@ final class Sequences {
                         name);
             }
         }
-        return unknown;
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.server.migrate;
 
 import io.quorate.server.migrate.rows.ChangeTracker;
 import io.quorate.server.migrate.side.DatabaseSetting;
+import io.quorate.server.migrate.side.OlderLocales;
 import io.quorate.server.migrate.side.SourceTable;
 import io.quorate.server.migrate.side.SqlClient;
 import io.quorate.server.migrate.side.Target;
@@ -63,6 +64,14 @@ public final class Standby {
                 move.state().name() + " " + outline.hashes(unstreamed));
         DatabaseSetting.READ_ONLY.write(to, move.target().database(), "on");
         to.execute("COMMIT");
+        OlderLocales.of(move.from())
+                .differencesFrom(OlderLocales.of(to))
+                .forEach(object ->
+                        move.out()
+                                .accept(
+                                        "WARNING: "
+                                                + object
+                                                + " sorts differently than on the primary; detach and drop the standby, and create it again"));
         incompleteTables(move.from())
                 .forEach(table ->
                         move.out()
@@ -93,13 +102,7 @@ public final class Standby {
             ChangeTracker.drop(to, name);
             Consumer<String> missing = what -> out.accept("NOT BROUGHT: " + what);
             reportGaps(to, name, missing);
-            Sequences.advancePastRows(to)
-                    .forEach(sequence ->
-                            missing.accept(
-                                    "the value of "
-                                            + sequence
-                                            + ", which no integer column shows; set it with setval"));
-            out.accept("Sequences continue after the values in their columns");
+            Sequences.addMargin(to, out);
             LastStatements last = LastStatements.stored(to, name);
             last.refreshViews(to, out);
 

@@ -49,6 +49,7 @@ record BackgroundSessions(
 
     void resumeIndexJobs(long database, long table) {
         try (SqlSession session = openAsSuperuser(schemas.catalog(), database, NO_TIMEOUT)) {
+            session.exemptFromStandby();
             session.runSteps(
                     "resuming index changes on relation " + table,
                     steps -> new ConcurrentIndexes(schemas, steps).resume(table));
@@ -117,6 +118,7 @@ record BackgroundSessions(
         settings.put("statement_timeout", "0");
         SqlSession session = sessions.openUnlisted(role, database, settings);
         session.yieldInDeadlocks();
+        session.exemptFromStandby();
         return session;
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.server.migrate.side;
 import io.quorate.server.subscription.Connections;
 import io.quorate.sql.internal.replication.DefaultTimeZone;
 import io.quorate.sql.internal.replication.LockLease;
+import io.quorate.sql.internal.replication.MigrationNames;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -25,13 +26,14 @@ import org.postgresql.util.ServerErrorMessage;
 /// A connection to either side. Its settings give a value the same text on both, whatever the defaults of the role and
 /// the database are. Row security fails a query instead of hiding rows.
 public final class SqlClient implements AutoCloseable {
-    public static final String APPLICATION = "quorate migrate";
+    public static final String APPLICATION = MigrationNames.APPLICATION;
 
     private static final String SETTINGS =
             """
             SET statement_timeout = 0; SET synchronize_seqscans = off; SET jit = off; SET idle_in_transaction_session_timeout = 0;
             SET search_path = pg_catalog; SET standard_conforming_strings = on; SET row_security = off;
-            SET default_transaction_read_only = off; SET default_transaction_isolation = 'read committed';
+            SET default_transaction_read_only = off; SET quorate_migrate.maintenance = on;
+            SET default_transaction_isolation = 'read committed';
             SET TimeZone = 'UTC'; SET IntervalStyle = postgres; SET extra_float_digits = 3; SET bytea_output = hex;
             SET lc_monetary = 'C'; SET client_min_messages = notice;
             SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'transaction_timeout');

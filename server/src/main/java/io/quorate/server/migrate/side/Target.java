@@ -2,6 +2,7 @@ package io.quorate.server.migrate.side;
 
 import io.quorate.server.subscription.Connections;
 import io.quorate.sql.internal.replication.ConnectionString;
+import io.quorate.sql.internal.replication.DriverOptions;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -53,6 +54,7 @@ public final class Target {
                 urls.stream().map(url -> Connections.optionsOf(url).options()).toList();
         Map<String, String> options = new TreeMap<>(nodes.getFirst());
         options.remove("passfile");
+        options.remove(DriverOptions.SESSION_ATTRIBUTES);
         for (String list : List.of("host", "hostaddr", "port")) {
             options.computeIfPresent(
                     list,
@@ -81,6 +83,10 @@ public final class Target {
         for (int node = 0; ; node++) {
             Properties properties = parse(urls.get(node));
             properties.putAll(further);
+            if (name != null) {
+                // The new database may be a standby.
+                properties.remove(DriverOptions.SESSION_ATTRIBUTES);
+            }
             String url =
                     "jdbc:postgresql://%s:%s/%s"
                             .formatted(

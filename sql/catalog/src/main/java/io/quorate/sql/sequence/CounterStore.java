@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.tso.api.Timestamp;
@@ -59,6 +60,26 @@ public final class CounterStore {
             InternalTransaction transaction, SequenceDescriptor sequence, SequencePosition at) {
         if (at.called() || at.value() != sequence.first()) {
             put(transaction, sequence.counter(), new Counter(at.value(), at.called(), null));
+        }
+    }
+
+    /// Sets the last value of a standby's sequence, as part of a transaction. A sequence in use is never set back, since the
+    /// transaction may overlap the standby's promotion.
+    public static void overwrite(
+            InternalTransaction transaction, SequenceDescriptor sequence, long lastValue) {
+        Counter wanted = new Counter(lastValue, true, null);
+        if (wanted.equals(get(transaction, sequence.counter()))) {
+            return;
+        }
+        ByteSlice stored =
+                transaction.statement().lockNewest(key(sequence.counter()), RowLock.UPDATE);
+        Counter found = stored == null ? null : Counter.decode(stored);
+        if (found == null
+                || found.owner() == null
+                || (sequence.increment() > 0
+                        ? lastValue > found.value()
+                        : lastValue < found.value())) {
+            put(transaction, sequence.counter(), wanted);
         }
     }
 

@@ -146,6 +146,14 @@ public final class Sequences {
         return new SequencePosition(last.first(), last.count() > 0);
     }
 
+    /// The stored position, which no value that has been drawn is beyond. An owner keeps the sequence.
+    public SequencePosition loggedPosition(SequenceDescriptor sequence) {
+        Counter stored = store.read(sequence.counter()).counter();
+        return stored == null
+                ? new SequencePosition(sequence.first(), false)
+                : new SequencePosition(stored.value(), stored.called());
+    }
+
     /// Starts a new sequence where another one stands, as part of the transaction that creates it.
     public void copyPosition(
             SequenceDescriptor from, SequenceDescriptor to, InternalTransaction transaction) {

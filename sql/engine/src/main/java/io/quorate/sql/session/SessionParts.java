@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.statistics.ClusterActivity;
 import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
+import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.plan.explain.CallerMeter;
@@ -47,6 +48,7 @@ import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionPositions;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.StandbyGuard;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import java.net.InetSocketAddress;
@@ -109,6 +111,7 @@ final class SessionParts implements AutoCloseable {
         settings.readPostgresVersionFrom(
                 () -> services.schemas().catalog().postgresVersionOf(login.database()));
         transactions = newTransactions(services, login, settings, memory);
+        settings.askForStandby(transactions.active().standby()::isStandby);
         settings.askForVectorExtension(() ->
                 transactions
                                 .visibleSchema()
@@ -229,6 +232,7 @@ final class SessionParts implements AutoCloseable {
                 services.transactions(),
                 services.schemas(),
                 settings,
+                new StandbyGuard(services.schemas(), settings, database, login.role().oid()),
                 new TemporaryObjects(
                         database, services.schemas()::newId, processId, memory.state()),
                 client,
@@ -258,9 +262,12 @@ final class SessionParts implements AutoCloseable {
                                 services.coordination().sessions(),
                                 services.coordination().locks());
         Function<SequenceDescriptor, SequencePosition> positions =
-                sequence ->
-                        services.sequences()
-                                .position(session.transactions().guard().newestOf(sequence));
+                sequence -> {
+                    SequenceDescriptor newest = session.transactions().guard().newestOf(sequence);
+                    return session.settings().isOn(MigrationNames.LOGGED_SEQUENCES_SETTING)
+                            ? services.sequences().loggedPosition(newest)
+                            : services.sequences().position(newest);
+                };
         LongFunction<UsageTotals> usage = session.usage()::read;
         Supplier<List<String>> searchPath = session::searchPath;
         Supplier<SessionFormat> format = session::format;

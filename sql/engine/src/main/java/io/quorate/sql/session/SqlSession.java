@@ -495,6 +495,11 @@ public final class SqlSession
         });
     }
 
+    /// Lets the session write to a standby. For a session without a client.
+    public void exemptFromStandby() {
+        transactions.active().standby().exempt();
+    }
+
     /// Leaves deadlocks with this session to its `lock_timeout`. For a session without a client.
     public void yieldInDeadlocks() {
         transactions.locks().yieldInDeadlocks();

@@ -107,6 +107,7 @@ public final class SubscriberSession implements AutoCloseable {
                         false,
                         settingsOf(login, services.schemas()),
                         () -> closed.complete(true));
+        sql.exemptFromStandby();
         session = sql.parts().session();
         runner = sql.parts().runner();
         listed.put(login.processId(), sql);

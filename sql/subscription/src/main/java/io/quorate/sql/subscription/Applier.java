@@ -32,6 +32,7 @@ final class Applier {
     private final RetryPolicy policy;
     private final PendingChanges pending;
     private final PublisherWatch watch;
+    private final SequenceFollower sequences;
 
     /// See [SubscriptionRows#tables].
     private final Map<Long, Long> copies;
@@ -54,6 +55,9 @@ final class Applier {
         private long bytes;
         private int transactions;
 
+        /// The end of its last transaction.
+        private long rowsUntil;
+
         /// A TRUNCATE blocks other writers, so its batch takes no further transaction.
         private boolean truncates;
     }
@@ -62,11 +66,13 @@ final class Applier {
             Attempt attempt,
             SubscriberSession session,
             Receiver receiver,
+            SequenceFollower sequences,
             RetryPolicy policy,
             long position) {
         this.attempt = attempt;
         this.session = session;
         this.receiver = receiver;
+        this.sequences = sequences;
         this.policy = policy;
         this.position = position;
         env = attempt.env();
@@ -83,7 +89,8 @@ final class Applier {
             if (lsn == 0
                     && batch != null
                     && receiver.isEmpty()
-                    && env.clock().nanos() - batch.startNanos >= BATCH_NANOS_MIN) {
+                    && env.clock().nanos() - batch.startNanos
+                            >= Math.max(BATCH_NANOS_MIN, sequences.pauseNanos())) {
                 commit();
             }
         }
@@ -113,6 +120,7 @@ final class Applier {
             case StreamEvent.Commit commit -> {
                 lsn = 0;
                 pending.endTransaction();
+                open().rowsUntil = commit.end();
                 advance(commit.end(), commit.micros());
             }
             case StreamEvent.Idle idle -> {
@@ -192,6 +200,7 @@ final class Applier {
     }
 
     private void commit() {
+        Map<List<String>, Long> sequenceValues = sequences.read(open().rowsUntil);
         pending.flush();
         long nowMicros = DateTimes.fromWallMillis(env.clock().wallMillis());
         long received = Math.max(position, receiver.received());
@@ -203,6 +212,7 @@ final class Applier {
                     attempt.update(
                             rows,
                             stored -> stored.advanced(position, received, sourceMicros, nowMicros));
+                    SequenceFollower.write(sequenceValues, session.schema(), rows.transaction());
                     missingRows.keySet().forEach(table -> rows.markDiverged(table, position));
                     if (unfollowed != null && !unfollowed.equals(storedUnfollowed)) {
                         rows.setUnfollowed(unfollowed);

@@ -12,6 +12,7 @@ import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.subscription.SubscriptionProgress;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
 import io.quorate.sql.internal.replication.ConnectionString;
+import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.session.SubscriberSession;
 import java.net.InetSocketAddress;
@@ -98,6 +99,15 @@ final class Attempt implements Client {
 
     Schema schema() {
         return context.schemas().catalog().schema(database);
+    }
+
+    /// The recorded outline of the primary's schema; null unless the subscription is that of a standby.
+    @Nullable String standbyOutline() {
+        String setting = schema().database().settings().get(MigrationNames.STANDBY_SETTING);
+        String prefix = subscription.name() + " ";
+        return setting != null && setting.startsWith(prefix)
+                ? setting.substring(prefix.length())
+                : null;
     }
 
     /// Changes the progress in a transaction. Throws 40001 if this attempt may no longer commit.

@@ -7,7 +7,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.subscription.PublisherCommands;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
-import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.sql.internal.replication.Publisher;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,21 +56,12 @@ final class PublisherWatch {
             if (Cancellation.isWanted()) {
                 return;
             }
-            String outline = recordedOutline();
+            String outline = attempt.standbyOutline();
             if (tick % TICKS_PER_CHECK == 0 || !Objects.equals(outline, checkedAgainst)) {
                 check(outline);
                 checkedAgainst = outline;
             }
         }
-    }
-
-    /// Null unless the subscription is that of a standby.
-    private @Nullable String recordedOutline() {
-        String setting = attempt.schema().database().settings().get(MigrationNames.STANDBY_SETTING);
-        String prefix = attempt.subscription().name() + " ";
-        return setting != null && setting.startsWith(prefix)
-                ? setting.substring(prefix.length())
-                : null;
     }
 
     private void check(@Nullable String outline) {

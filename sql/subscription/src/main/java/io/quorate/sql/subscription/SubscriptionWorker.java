@@ -85,13 +85,15 @@ final class SubscriptionWorker {
                                                 UnsignedText.formatLsn(confirmed),
                                                 UnsignedText.formatLsn(end)));
             }
-            try (Receiver receiver =
+            Receiver receiver =
                     new Receiver(
                             context.env(),
                             source.stream(slot, position, attempt.subscription().publications()),
                             position,
-                            end)) {
-                new Applier(attempt, session, receiver, policy, position).run();
+                            end);
+            try (receiver;
+                    SequenceFollower sequences = new SequenceFollower(attempt)) {
+                new Applier(attempt, session, receiver, sequences, policy, position).run();
             }
         }
     }

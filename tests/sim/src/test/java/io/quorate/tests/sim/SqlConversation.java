@@ -46,7 +46,7 @@ public final class SqlConversation implements AutoCloseable {
         }
     }
 
-    SqlConversation(Session session) {
+    public SqlConversation(Session session) {
         this.session = session;
         ((PipelinedSession) session)
                 .setPipeline(_ -> {

@@ -8,5 +8,18 @@ public final class MigrationNames {
     /// The setting of a standby's database: its subscription's name, a space, and [SchemaOutline#hashes] of the primary.
     public static final String STANDBY_SETTING = "quorate_migrate.standby";
 
+    /// The `application_name` of the commands. It counts as [#MAINTENANCE_SETTING], which those of release 0.5.0 do not set.
+    public static final String APPLICATION = "quorate migrate";
+
+    /// The setting by which a session that a superuser has opened may write to a standby.
+    public static final String MAINTENANCE_SETTING = "quorate_migrate.maintenance";
+
+    /// The setting by which `pg_sequences` shows the positions that are logged ahead. Reading the exact ones takes each
+    /// sequence from its owner.
+    public static final String LOGGED_SEQUENCES_SETTING = "quorate_migrate.logged_sequences";
+
+    /// The version of a new database or collation that selects the rules from before cluster version 5.
+    public static final String OLDER_COLLATION_VERSION = "quorate 4";
+
     private MigrationNames() {}
 }

@@ -83,11 +83,11 @@ public record CollationChanges(DdlSession session) {
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "nondeterministic collations not supported with this provider");
         }
-        if (options.containsKey("version")) {
-            session.notice("01000", "VERSION has no effect: each index records its own");
-        }
-        return new CollationDescriptor(0, "", "", isIcu, locale, isNondeterministic, false)
-                .followingGlibc();
+        CollationDescriptor plain =
+                new CollationDescriptor(0, "", "", isIcu, locale, isNondeterministic, false);
+        return new LocaleOptions(session).selectsOlderRules(options.get("version"), "VERSION")
+                ? plain
+                : plain.followingGlibc();
     }
 
     private CollationDescriptor copied(QualifiedName name) {

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.part.DatabaseLocale;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.collation.LibcLocales;
@@ -34,9 +35,7 @@ public record LocaleOptions(DdlSession session) {
         refuseUnless(provider, "ICU", options.get("icu_locale"), "ICU locale");
         refuseUnless(provider, "ICU", options.get("icu_rules"), "ICU rules");
         refuseUnless(provider, "builtin", options.get("builtin_locale"), "BUILTIN_LOCALE");
-        if (options.containsKey("collation_version")) {
-            session.notice("01000", "COLLATION_VERSION has no effect: each index records its own");
-        }
+        boolean isOlder = selectsOlderRules(options.get("collation_version"), "COLLATION_VERSION");
         if (provider.equals("builtin")) {
             String name =
                     builtin(required(text(options, "builtin_locale"), "LOCALE or BUILTIN_LOCALE"));
@@ -54,11 +53,11 @@ public record LocaleOptions(DdlSession session) {
         if (provider.equals("libc")) {
             if (template.icuName() == null && collate.equals(template.name())) {
                 // The template's keys and bounds are copied, so their order stays.
-                return derived(template, collate, ctype, template.locale());
+                return derived(template, collate, ctype, template.locale(), isOlder);
             }
-            IcuLocale locale = LibcLocales.of(collate, true);
+            IcuLocale locale = LibcLocales.of(collate, !isOlder);
             ColumnCollations.announce(locale, session);
-            return derived(template, collate, ctype, locale);
+            return derived(template, collate, ctype, locale, isOlder);
         }
         String name = text(options, "icu_locale");
         return derived(
@@ -68,16 +67,31 @@ public record LocaleOptions(DdlSession session) {
                 new IcuLocale(
                         icu(
                                 required(name == null ? template.icuName() : name, "ICU locale"),
-                                options.get("icu_rules"))));
+                                options.get("icu_rules"))),
+                isOlder);
+    }
+
+    /// Whether a version asks for the rules from before cluster version 5. Any other gets a notice.
+    boolean selectsOlderRules(@Nullable Option version, String keyword) {
+        boolean isOlder =
+                version != null && version.text().equals(MigrationNames.OLDER_COLLATION_VERSION);
+        if (version != null && !isOlder) {
+            session.notice("01000", keyword + " has no effect: each index records its own");
+        }
+        return isOlder;
     }
 
     /// With the locale of its template, a database also has the template's classes in JSON paths.
     private static DatabaseLocale derived(
-            DatabaseLocale template, String collate, String ctype, @Nullable IcuLocale locale) {
+            DatabaseLocale template,
+            String collate,
+            String ctype,
+            @Nullable IcuLocale locale,
+            boolean isOlder) {
         boolean appliesToPaths =
                 Objects.equals(locale, template.locale())
                         ? template.appliesToPaths()
-                        : locale != null;
+                        : locale != null && !isOlder;
         return new DatabaseLocale(collate, ctype, locale, appliesToPaths);
     }
 

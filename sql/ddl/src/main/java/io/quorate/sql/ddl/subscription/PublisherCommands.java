@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.internal.replication.LockLease;
+import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.internal.replication.SchemaOutline;
 import io.quorate.sql.parse.print.Identifiers;
@@ -225,6 +226,27 @@ public record PublisherCommands(Publisher publisher) {
                 .forEach(row ->
                         outline.add(text(row, 0), Objects.requireNonNullElse(row.get(1), "")));
         return outline;
+    }
+
+    /// The last values of the sequences that have been used. None is below a value that a transaction before `position` has drawn.
+    ///
+    /// @param values by the names of the schema and the sequence
+    public record SequenceValues(long position, Map<List<String>, Long> values) {}
+
+    /// Spares the sequences of a Quorate the cost of exact values in [#sequenceValues].
+    public void acceptLoggedSequences() {
+        publisher.query("SET " + MigrationNames.LOGGED_SEQUENCES_SETTING + " = on");
+    }
+
+    public SequenceValues sequenceValues() {
+        long position = lsn(publisher.query("SELECT pg_current_wal_lsn()").getFirst(), 0);
+        Map<List<String>, Long> values = new LinkedHashMap<>();
+        for (List<@Nullable String> row :
+                publisher.query(
+                        "SELECT schemaname, sequencename, last_value FROM pg_sequences WHERE last_value IS NOT NULL")) {
+            values.put(List.of(text(row, 0), text(row, 1)), Long.valueOf(text(row, 2)));
+        }
+        return new SequenceValues(position, values);
     }
 
     /// The end of the publisher's log.

@@ -265,9 +265,7 @@ public final class SessionLargeObjects {
 
         private long change(Supplier<Long> work) {
             if (active.isReadOnly() || active.readsPast()) {
-                throw new QuorateException(
-                        ErrorCode.READ_ONLY_SQL_TRANSACTION,
-                        "cannot change a large object in a read-only transaction");
+                throw active.readOnlyError("change a large object");
             }
             requireSessionTransaction.run();
             session.transactions().guard().readLocks().beginWriting();

@@ -334,9 +334,7 @@ public final class SessionSequences {
     private SequenceDescriptor lockToWrite(String function, SequenceDescriptor sequence) {
         if (session.transactions().active().isReadOnly()
                 && !Schema.isTemporary(sequence.schema())) {
-            throw new QuorateException(
-                    ErrorCode.READ_ONLY_SQL_TRANSACTION,
-                    "cannot execute " + function + " in a read-only transaction");
+            throw session.transactions().active().readOnlyError("execute " + function);
         }
         return session.transactions().guard().lockSequence(sequence);
     }

@@ -274,6 +274,9 @@ public final class StatementRunner {
 
     /// Runs a DDL statement in the session's transaction, again if a concurrent change has outdated what it looked up.
     public <T> T changeSchema(Supplier<T> statement) {
+        if (transactions.active().isOnStandby()) {
+            throw transactions.active().readOnlyError("change the schema");
+        }
         SchemaTransaction changes = starter.changes();
         transactions.clock().beginStatement();
         boolean hasListed = transactions.writerId().beginWrite();

@@ -41,6 +41,8 @@ public final class Settings {
     public static final String SLOT_KEEP_TIME = "max_slot_keep_time";
     public static final String SENDER_TIMEOUT = "wal_sender_timeout";
 
+    private static final String IN_HOT_STANDBY = "in_hot_standby";
+
     static final String REPLICATION_ROLE = "session_replication_role";
     static final String SYNCHRONOUS_COMMIT = "synchronous_commit";
     static final String TEMP_FILE_LIMIT = "temp_file_limit";
@@ -80,6 +82,7 @@ public final class Settings {
     private long version;
     private boolean hasSetTransactionTimeout;
     private BooleanSupplier isSuperuser = () -> false;
+    private BooleanSupplier isStandby = () -> false;
     private BooleanSupplier readsAll = () -> false;
     private BooleanSupplier hasVectorExtension = () -> false;
     private UnaryOperator<String> qualifyConfiguration = name -> name;
@@ -149,6 +152,23 @@ public final class Settings {
         readsAll = answer;
     }
 
+    /// Tells whether the database is a standby, which may change during the session.
+    public void askForStandby(BooleanSupplier answer) {
+        isStandby = answer;
+    }
+
+    private void followStandby() {
+        String now = isStandby.getAsBoolean() ? "on" : "off";
+        if (!now.equals(values.get(IN_HOT_STANDBY))) {
+            replaceReadOnly(IN_HOT_STANDBY, now);
+        }
+    }
+
+    /// Whether a custom setting has one of the usual spellings of true.
+    public boolean isOn(String customName) {
+        return List.of("on", "true", "yes", "1").contains(key(values.getOrDefault(customName, "")));
+    }
+
     /// Tells whether the database has the extension that defines the [VectorSettings].
     public void askForVectorExtension(BooleanSupplier answer) {
         hasVectorExtension = answer;
@@ -190,15 +210,14 @@ public final class Settings {
         PostgresVersion current = ofDatabase.get();
         if (current != postgresVersion) {
             postgresVersion = current;
-            current.settings()
-                    .forEach((name, value) -> {
-                        definitions.put(
-                                name,
-                                new SettingDefinition(
-                                        name, value, Effect.READ_ONLY, ValueRule.Input::value));
-                        change(name, value);
-                    });
+            current.settings().forEach(this::replaceReadOnly);
         }
+    }
+
+    private void replaceReadOnly(String name, String value) {
+        definitions.put(
+                name, new SettingDefinition(name, value, Effect.READ_ONLY, ValueRule.Input::value));
+        change(name, value);
     }
 
     /// Makes SET check the name of a text search configuration, and qualify it. A default or a start-up value is looked
@@ -306,6 +325,8 @@ public final class Settings {
         String key = key(name);
         if (key.startsWith("server_version")) {
             followPostgresVersion();
+        } else if (key.equals(IN_HOT_STANDBY)) {
+            followStandby();
         }
         if (!mayRead(key)) {
             throw new QuorateException(
@@ -500,6 +521,7 @@ public final class Settings {
     /// The settings that are sent to the client. The same map until something changes.
     public Map<String, String> reported() {
         followPostgresVersion();
+        followStandby();
         if (reported == null) {
             Map<String, String> now = new LinkedHashMap<>();
             SettingCatalog.REPORTED.forEach(name -> now.put(name, require(name)));
@@ -511,6 +533,7 @@ public final class Settings {
     /// The rows of SHOW ALL and `pg_settings`, sorted by name.
     public List<Setting> listed() {
         followPostgresVersion();
+        followStandby();
         Map<String, SettingDefinition> all = new TreeMap<>(definitions);
         all.putAll(SettingCatalog.FIXED);
         if (hasVectorExtension.getAsBoolean()) {

@@ -1,8 +1,11 @@
 package io.quorate.sql.session.transaction;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.internal.replication.MigrationNames;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -13,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// it, and [TransactionCompletion] clears it.
 public final class ActiveTransaction {
     private final Settings settings;
+    private final StandbyGuard standby;
+
+    /// Whether the transaction began under the [StandbyGuard]. It then stays read-only.
+    private boolean beganOnStandby;
 
     private @Nullable InternalTransaction transaction;
 
@@ -33,8 +40,13 @@ public final class ActiveTransaction {
         AS_OF
     }
 
-    ActiveTransaction(Settings settings) {
+    ActiveTransaction(Settings settings, StandbyGuard standby) {
         this.settings = settings;
+        this.standby = standby;
+    }
+
+    public StandbyGuard standby() {
+        return standby;
     }
 
     /// Null while there is none.
@@ -65,7 +77,36 @@ public final class ActiveTransaction {
     }
 
     public boolean isReadOnly() {
+        return isDeclaredReadOnly() || isOnStandby();
+    }
+
+    private boolean isDeclaredReadOnly() {
         return snapshot == Snapshot.AS_OF || settings.forStatements().isReadOnly();
+    }
+
+    /// Whether the transaction is read-only because of the [StandbyGuard].
+    public boolean isOnStandby() {
+        return (transaction != null && beganOnStandby) || standby.refusesWrites();
+    }
+
+    /// Returns whether a transaction that begins now is read-only, and fixes a standby's part in that.
+    boolean beginsReadOnly() {
+        beganOnStandby = standby.refusesWrites();
+        return beganOnStandby || isDeclaredReadOnly();
+    }
+
+    /// Returns the error for a write in a read-only transaction.
+    public QuorateException readOnlyError(String action) {
+        QuorateException error =
+                new QuorateException(
+                        ErrorCode.READ_ONLY_SQL_TRANSACTION,
+                        "cannot " + action + " in a read-only transaction");
+        return isOnStandby()
+                ? error.withDetail("The database is a standby.")
+                        .withHint(
+                                "Write to the primary, or run quorate standby promote. To repeat a schema change of the primary, a superuser sets %s = on."
+                                        .formatted(MigrationNames.MAINTENANCE_SETTING))
+                : error;
     }
 
     /// Whether `ddl_read_wait` lets the transaction's reads wait for schema changes.
@@ -174,6 +215,7 @@ public final class ActiveTransaction {
     void end() {
         transaction = null;
         changes = null;
+        beganOnStandby = false;
         hiddenRows = 0;
         setSnapshot(Snapshot.CURRENT, 0);
     }

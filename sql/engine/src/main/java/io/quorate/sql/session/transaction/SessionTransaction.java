@@ -43,6 +43,7 @@ public record SessionTransaction(
             NodeTransactions manager,
             SchemaManager schemas,
             Settings settings,
+            StandbyGuard standby,
             TemporaryObjects temporary,
             Client client,
             SessionChannels channels,
@@ -53,7 +54,7 @@ public record SessionTransaction(
         SessionClock clock = new SessionClock(schemas.env().clock());
         UndoLog undo = new UndoLog();
         List<TransactionListener> listeners = new ArrayList<>(1);
-        ActiveTransaction active = new ActiveTransaction(settings);
+        ActiveTransaction active = new ActiveTransaction(settings, standby);
         TransactionBlock block = new TransactionBlock(active, locks, clock);
         DeferredChecks deferred = new DeferredChecks(running);
         CapturedChanges captured =

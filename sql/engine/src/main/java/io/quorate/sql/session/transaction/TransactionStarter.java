@@ -261,7 +261,8 @@ public final class TransactionStarter {
 
     private TransactionOptions options(boolean autocommit, LockMode mode) {
         long lockTimeoutMillis = settings.forStatements().lockTimeoutMillis();
-        if (active.isReadOnly() && visibleSchema.schema().temporaryNamespace() != null) {
+        boolean isReadOnly = active.beginsReadOnly();
+        if (isReadOnly && visibleSchema.schema().temporaryNamespace() != null) {
             // It may write temporary tables, which nobody else sees, so nothing needs validation.
             Isolation weaker =
                     active.isolation() == Isolation.SERIALIZABLE
@@ -270,7 +271,7 @@ public final class TransactionStarter {
             return new TransactionOptions(weaker, mode, false, autocommit, lockTimeoutMillis);
         }
         return new TransactionOptions(
-                active.isolation(), mode, active.isReadOnly(), autocommit, lockTimeoutMillis);
+                active.isolation(), mode, isReadOnly, autocommit, lockTimeoutMillis);
     }
 
     /// Whether a delegate could stand in for the session: it sees the same shared objects and rows, and needs no lock that

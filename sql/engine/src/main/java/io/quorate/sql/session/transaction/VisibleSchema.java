@@ -1,6 +1,5 @@
 package io.quorate.sql.session.transaction;
 
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
@@ -96,9 +95,7 @@ public final class VisibleSchema {
                                 && !plan.access().locksRows()
                                 && !plan.access().scanned().stream().allMatch(temporary::has))
                         || !plan.access().locked().stream().allMatch(temporary::has))) {
-            throw new QuorateException(
-                    ErrorCode.READ_ONLY_SQL_TRANSACTION,
-                    "cannot execute " + command + " in a read-only transaction");
+            throw active.readOnlyError("execute " + command);
         }
     }
 

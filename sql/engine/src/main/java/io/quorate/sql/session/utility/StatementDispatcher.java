@@ -248,9 +248,7 @@ public final class StatementDispatcher implements ClientStatements {
     private UtilityResult authorizeAndDispatch(StatementHandle handle, @Nullable Object[] values) {
         Statement statement = handle.statement();
         if (transactions.active().isReadOnly() && StatementKinds.changesSchema(statement)) {
-            throw new QuorateException(
-                    ErrorCode.READ_ONLY_SQL_TRANSACTION,
-                    "cannot change the schema in a read-only transaction");
+            throw transactions.active().readOnlyError("change the schema");
         }
         session.authorize(statement, session.schema(), session.searchPath());
         return dispatch(handle, values, runner.beginUtility());

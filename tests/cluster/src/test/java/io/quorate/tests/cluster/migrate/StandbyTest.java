@@ -32,6 +32,20 @@ final class StandbyTest {
     private static final String PARTITION =
             "CREATE TABLE sale_2 PARTITION OF sale FOR VALUES IN (2)";
 
+    private static final String JOBS =
+            """
+            CREATE SEQUENCE down INCREMENT -3; CREATE SEQUENCE cached CACHE 500; CREATE SEQUENCE ticket;
+            CREATE TABLE job (id serial PRIMARY KEY, a bigint GENERATED ALWAYS AS IDENTITY, b bigint DEFAULT nextval('down'), c bigint DEFAULT nextval('cached'), d text);
+            CREATE TABLE archive (value text PRIMARY KEY)
+            """;
+
+    /// Leaves the values of five sequences only in a column that none of them belongs to.
+    private static final String BURST =
+            """
+            INSERT INTO job (d) SELECT 'no. ' || nextval('ticket') FROM generate_series(1, 3000);
+            INSERT INTO archive SELECT unnest(ARRAY['id' || id, 'a' || a, 'b' || b, 'c' || c, d]) FROM job; DELETE FROM job
+            """;
+
     private String from;
     private String to;
     private String cluster;
@@ -55,7 +69,7 @@ final class StandbyTest {
                 assertThat(run(1, "standby", "create"))
                         .contains("only the source has CREATE TABLE public.sale_2");
 
-                Sql.execute(to, "BEGIN READ WRITE;" + PARTITION + "; COMMIT");
+                Sql.execute(to, maintaining(PARTITION));
                 run(0, "standby", "create");
                 await("quorate_internal.subscriptions WHERE state = 'streaming'");
                 assertThat(run(0, "migrate", "verify"))
@@ -72,10 +86,10 @@ final class StandbyTest {
                     .contains(
                             "NOT BROUGHT: transactions",
                             "public.one has changed",
-                            "the value of public.ticket")
-                    .doesNotContain("sale_id_seq", "rows of");
-            assertThat(Sql.longs(to, "INSERT INTO sale (day) VALUES (1) RETURNING id"))
-                    .containsExactly(102L);
+                            "Sequence public.ticket continues after 1000")
+                    .doesNotContain("rows of");
+            assertThat(Sql.longs(to, "INSERT INTO sale (day) VALUES (1) RETURNING id").getFirst())
+                    .isGreaterThan(1_101L);
             assertThat(
                             Sql.longs(
                                     to,
@@ -108,7 +122,7 @@ final class StandbyTest {
             String unstreamed =
                     "CREATE TABLE derived (n int, m int GENERATED ALWAYS AS (n) STORED)";
             Sql.execute(from, unstreamed);
-            Sql.execute(to, "BEGIN READ WRITE;" + unstreamed + "; COMMIT");
+            Sql.execute(to, maintaining(unstreamed));
             run(0, "standby", "create");
             await(
                     "quorate_internal.subscriptions WHERE state = 'incomplete' AND unfollowed = 'public.derived is not streamed completely'");
@@ -124,12 +138,95 @@ final class StandbyTest {
         }
     }
 
+    @Test
+    void aPromotionRightAfterABurstRepeatsNoValue(@TempDir Path first, @TempDir Path second)
+            throws IOException, SQLException {
+        try (LocalNode standby = new LocalNode(second)) {
+            try (LocalNode primary = new LocalNode(first)) {
+                create(primary, standby, "", JOBS);
+                Sql.execute(from, BURST);
+                await("archive");
+            }
+            run(0, "standby", "promote", "--primary-lost");
+            Sql.execute(to, BURST);
+            assertThat(Sql.longs(to, "SELECT count(DISTINCT value) FROM archive"))
+                    .containsExactly(2 * 5 * 3_000L);
+        }
+    }
+
+    @Test
+    void followsPostgresToo(@TempDir Path first, @TempDir Path second)
+            throws IOException, SQLException {
+        try (SourceServer primary = new SourceServer(first, 15);
+                LocalNode standby = new LocalNode(second)) {
+            Sql.execute(primary.url("postgres"), "CREATE DATABASE shop");
+            from = primary.url("shop");
+            to = standby.url("shop");
+            cluster = standby.url("quorate");
+            Sql.execute(from, JOBS);
+            run(0, "standby", "create");
+            Sql.execute(from, BURST);
+            await("archive");
+            assertThat(Sql.longs(to, "SELECT last_value FROM ticket")).containsExactly(3_000L);
+            Sql.execute(from, "SELECT setval('ticket', 7)");
+            await("ticket WHERE last_value = 7");
+            run(0, "standby", "promote");
+            assertThat(Sql.longs(to, "SELECT nextval('ticket')")).containsExactly(8L);
+        }
+    }
+
+    /// The version gives the primary the rules that it would have from release 0.4.0.
+    @Test
+    void sortsAsAPrimaryFromAnOlderRelease(@TempDir Path first, @TempDir Path second)
+            throws IOException, SQLException {
+        try (LocalNode primary = new LocalNode(first);
+                LocalNode standby = new LocalNode(second)) {
+            create(
+                    primary,
+                    standby,
+                    "TEMPLATE template0 LOCALE 'en_US.UTF-8' COLLATION_VERSION 'quorate 4'",
+                    """
+                    CREATE COLLATION "Older" (locale = 'en_US.UTF-8', version = 'quorate 4'); CREATE COLLATION newer (locale = 'en_US.UTF-8');
+                    CREATE TABLE city (name text PRIMARY KEY) PARTITION BY RANGE (name);
+                    CREATE TABLE new_cities PARTITION OF city FOR VALUES FROM ('New York') TO ('Newark'); INSERT INTO city VALUES ('New Zion')
+                    """);
+            String orders =
+                    """
+                    SELECT unnest(ARRAY[a < b, a < b COLLATE "en_US", a < b COLLATE "Older", a < b COLLATE newer, '"¿"' @? '$ ? (@ like_regex "[[:punct:]]")'])::int
+                    FROM (VALUES ('New York', 'Newark')) names (a, b)
+                    """;
+            assertThat(Sql.longs(to, orders))
+                    .isEqualTo(Sql.longs(from, orders))
+                    .containsExactly(1L, 1L, 1L, 0L, 0L);
+            assertThat(run(0, "migrate", "verify")).doesNotContain("sorts");
+
+            // A standby that release 0.5.0 created has the newer rules.
+            Sql.execute(
+                    to,
+                    maintaining(
+                            "DROP COLLATION \"Older\"; CREATE COLLATION \"Older\" (locale = 'en_US.UTF-8')"));
+            assertThat(run(0, "standby", "create"))
+                    .contains("WARNING: collation public.\"Older\" sorts differently");
+        }
+    }
+
+    private static String maintaining(String statements) {
+        return "BEGIN READ WRITE; SET LOCAL quorate_migrate.maintenance = on;"
+                + statements
+                + "; COMMIT";
+    }
+
     private void create(LocalNode primary, LocalNode standby) throws SQLException {
+        create(primary, standby, "", SHOP);
+    }
+
+    private void create(LocalNode primary, LocalNode standby, String options, String schema)
+            throws SQLException {
         from = primary.url("shop");
         to = standby.url("shop");
         cluster = standby.url("quorate");
-        Sql.execute(primary.url("quorate"), "CREATE DATABASE shop");
-        Sql.execute(from, SHOP);
+        Sql.execute(primary.url("quorate"), "CREATE DATABASE shop " + options);
+        Sql.execute(from, schema);
         run(0, "standby", "create");
     }
 
@@ -137,7 +234,8 @@ final class StandbyTest {
     private void awaitUnfollowed(String expected) throws SQLException {
         Sql.execute(
                 to,
-                "BEGIN READ WRITE; DO $$ BEGIN EXECUTE (SELECT format('ALTER SUBSCRIPTION %s SET (binary = %s)', subname, (NOT subbinary)::text) FROM pg_subscription); END $$; COMMIT");
+                maintaining(
+                        "DO $$ BEGIN EXECUTE (SELECT format('ALTER SUBSCRIPTION %s SET (binary = %s)', subname, (NOT subbinary)::text) FROM pg_subscription); END $$"));
         await("quorate_internal.subscriptions WHERE state = 'incomplete'");
         assertThat(
                         Sql.longs(

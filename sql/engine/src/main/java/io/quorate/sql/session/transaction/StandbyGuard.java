@@ -1,0 +1,50 @@
+package io.quorate.sql.session.transaction;
+
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.internal.replication.MigrationNames;
+import io.quorate.sql.session.setting.Settings;
+
+/// Tells whether a session may not write because its database is a standby. It asks the node's
+/// newest catalog, so it also covers a session that is older than the standby or its promotion.
+public final class StandbyGuard {
+    private final SchemaManager schemas;
+    private final Settings settings;
+    private final long database;
+    private final long loginRole;
+    private boolean isExempt;
+
+    public StandbyGuard(SchemaManager schemas, Settings settings, long database, long loginRole) {
+        this.schemas = schemas;
+        this.settings = settings;
+        this.database = database;
+        this.loginRole = loginRole;
+    }
+
+    public boolean isStandby() {
+        return isStandby(schemas.catalog());
+    }
+
+    /// Lets the session write. For the node's own work, such as a subscription or an upgrade.
+    public void exempt() {
+        isExempt = true;
+    }
+
+    public boolean refusesWrites() {
+        Catalog catalog = schemas.catalog();
+        return !isExempt && isStandby(catalog) && !isMaintenance(catalog);
+    }
+
+    private boolean isMaintenance(Catalog catalog) {
+        return (settings.isOn(MigrationNames.MAINTENANCE_SETTING)
+                        || MigrationNames.APPLICATION.equals(settings.get("application_name")))
+                && Principal.of(catalog.schema(database), loginRole).isSuperuser();
+    }
+
+    private boolean isStandby(Catalog catalog) {
+        DatabaseDescriptor found = catalog.database(database);
+        return found != null && found.settings().containsKey(MigrationNames.STANDBY_SETTING);
+    }
+}
