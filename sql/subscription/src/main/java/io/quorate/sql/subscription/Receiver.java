@@ -14,9 +14,12 @@ import io.quorate.sql.type.datetime.DateTimes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a stream ahead on a thread of its own, and keeps it alive while the [Applier] waits for a lock or a commit.
+///
+/// It disconnects if that wait is long. PostgreSQL does not shut down before a consumer that answers has confirmed all it was sent.
 final class Receiver implements AutoCloseable {
     private static final long QUEUE_BYTES_MAX = 4 << 20;
     private static final int EVENTS_MAX = 256;
@@ -28,7 +31,9 @@ final class Receiver implements AutoCloseable {
 
     private final Env env;
     private final Publisher.Changes stream;
+    private final Runnable disconnect;
     private final long backlogEnd;
+    private final LongSupplier stallNanosMax;
     private final Mailbox<StreamEvent> events = new Mailbox<>();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final Tasks.Task task;
@@ -36,8 +41,26 @@ final class Receiver implements AutoCloseable {
     private volatile long received;
     private volatile boolean isClosed;
 
+    /// When the applier last asked for events.
+    private volatile long takenNanos;
+
+    private volatile boolean hasDisconnected;
+
+    /// The longest time between two requests of the applier. Owned by its thread.
+    private long longestGapNanos;
+
     /// @param backlogEnd the end of the publisher's log when the stream began. Before it, a pause does not mean that all is sent
-    Receiver(Env env, Publisher.Changes stream, long position, long backlogEnd) {
+    /// @param stallNanosMax how long the applier may take no events before `disconnect` runs
+    Receiver(
+            Env env,
+            Publisher.Changes stream,
+            Runnable disconnect,
+            long position,
+            long backlogEnd,
+            LongSupplier stallNanosMax) {
+        this.disconnect = disconnect;
+        this.stallNanosMax = stallNanosMax;
+        takenNanos = env.clock().nanos();
         this.env = env;
         this.stream = stream;
         this.backlogEnd = backlogEnd;
@@ -47,6 +70,9 @@ final class Receiver implements AutoCloseable {
 
     /// The next events; none if the time passes first.
     List<StreamEvent> take(long waitNanos) {
+        long now = env.clock().nanos();
+        longestGapNanos = Math.max(longestGapNanos, now - takenNanos);
+        takenNanos = now;
         List<StreamEvent> taken = new ArrayList<>();
         events.drain(env, taken, EVENTS_MAX, waitNanos);
         queuedBytes.addAndGet(-taken.stream().mapToLong(StreamEvent::bytes).sum());
@@ -67,6 +93,11 @@ final class Receiver implements AutoCloseable {
         return received;
     }
 
+    /// How long the applier has stalled, if that has ended the stream; otherwise 0.
+    long stallNanos() {
+        return hasDisconnected ? Math.max(longestGapNanos, env.clock().nanos() - takenNanos) : 0;
+    }
+
     private void run() {
         try {
             receive();
@@ -81,6 +112,13 @@ final class Receiver implements AutoCloseable {
         boolean isIdleDue = false;
         while (!isClosed) {
             Cancellation.step();
+            if (env.clock().nanos() - takenNanos > stallNanosMax.getAsLong()) {
+                hasDisconnected = true;
+                disconnect.run();
+                throw new QuorateException(
+                        ErrorCode.CONNECTION_FAILURE,
+                        "the subscription left its publisher while it made no progress");
+            }
             if (env.clock().nanos() - statusNanos >= STATUS_NANOS) {
                 stream.confirm(confirmed);
                 statusNanos = env.clock().nanos();

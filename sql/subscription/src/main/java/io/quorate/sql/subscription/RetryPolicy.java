@@ -8,6 +8,7 @@ import java.util.List;
 final class RetryPolicy {
     private static final long DELAY_NANOS_MIN = 100_000_000L;
     private static final long DELAY_NANOS_MAX = 5_000_000_000L;
+    private static final long STALL_NANOS_USUAL = 5_000_000_000L;
     private static final int SPLIT = 16;
 
     /// A transient error is reported once it has come so often in a row.
@@ -21,6 +22,10 @@ final class RetryPolicy {
     private long narrowedUntil;
     private int narrowedTo;
     private boolean locks;
+    private volatile long stallNanosMax = STALL_NANOS_USUAL;
+
+    /// The commit position of the last transaction that was lost to a stall.
+    private long stalledAt;
 
     /// The publisher's transactions in the open local one, and the commit position of the last.
     private int transactions;
@@ -49,7 +54,24 @@ final class RetryPolicy {
         return locks;
     }
 
+    /// How long the applier may make no progress before the stream is closed. For any thread.
+    long stallNanosMax() {
+        return stallNanosMax;
+    }
+
+    /// Allows a longer stall until the open transactions have committed. Otherwise one that is slow by itself, and too large to be
+    /// read ahead, would never get through.
+    void stalled(long nanos) {
+        if (transactions > 0 && nanos > 0) {
+            stallNanosMax = Math.max(stallNanosMax, 2 * nanos);
+            stalledAt = lastLsn;
+        }
+    }
+
     void committed() {
+        if (lastLsn >= stalledAt) {
+            stallNanosMax = STALL_NANOS_USUAL;
+        }
         transactions = 0;
         failures = 0;
         transientFailures = 0;

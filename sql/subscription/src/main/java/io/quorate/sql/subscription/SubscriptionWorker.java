@@ -89,11 +89,15 @@ final class SubscriptionWorker {
                     new Receiver(
                             context.env(),
                             source.stream(slot, position, attempt.subscription().publications()),
+                            publisher::close,
                             position,
-                            end);
+                            end,
+                            policy::stallNanosMax);
             try (receiver;
                     SequenceFollower sequences = new SequenceFollower(attempt)) {
                 new Applier(attempt, session, receiver, sequences, policy, position).run();
+            } finally {
+                policy.stalled(receiver.stallNanos());
             }
         }
     }

@@ -32,6 +32,7 @@ public interface Publisher extends AutoCloseable {
     /// @param publications quoted names, separated by commas
     Changes stream(String slot, long position, String publications);
 
+    /// Can be repeated.
     @Override
     void close();
 

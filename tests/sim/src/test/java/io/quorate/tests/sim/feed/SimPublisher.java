@@ -27,6 +27,7 @@ final class SimPublisher implements Publisher {
     private final ReplicationSession session;
     private final BooleanSupplier breaks;
     private ChangeStream stream;
+    private boolean isClosed;
 
     /// @param breaks whether the connection fails at this call
     static void serve(Gateways gateways, BooleanSupplier breaks) {
@@ -147,6 +148,10 @@ final class SimPublisher implements Publisher {
 
     @Override
     public void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
         try (session) {
             if (stream != null) {
                 stream.close();

@@ -151,6 +151,27 @@ class SubscriptionRulesTest {
         });
     }
 
+    /// The transaction is larger than the subscriber's queue, and each attempt stalls in it again.
+    @Test
+    void aStalledSubscriberLeavesItsSlotAndStillGetsThrough() {
+        run(() -> {
+            FeedWorkload.script(
+                    target,
+                    """
+                    CREATE FUNCTION stall() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(20);RETURN new;END'; \
+                    CREATE TRIGGER s BEFORE INSERT ON t FOR EACH ROW WHEN (new.k = 1) EXECUTE FUNCTION stall(); \
+                    ALTER TABLE t ENABLE REPLICA TRIGGER s\
+                    """);
+            target.execute(SUBSCRIBE);
+            awaitApplied(source, target);
+            source.execute(
+                    "INSERT INTO t SELECT k, repeat('x', 1 << 20) FROM generate_series(1, 12) k");
+            await(source, "SELECT NOT active FROM pg_replication_slots");
+            assertThat(text(target, "SELECT count(*) FROM t")).isEqualTo("0");
+            await(target, "SELECT count(*) = 12 FROM t");
+        });
+    }
+
     @Test
     void anUnsubscribedTableMakesTheSubscriptionIncomplete() {
         run(() -> assertThat(stateAfterPublishingATable()).isEqualTo("incomplete"));
