@@ -85,13 +85,19 @@ final class SubscriptionWorker {
                                                 UnsignedText.formatLsn(confirmed),
                                                 UnsignedText.formatLsn(end)));
             }
-            try (Receiver receiver =
+            Receiver receiver =
                     new Receiver(
                             context.env(),
                             source.stream(slot, position, attempt.subscription().publications()),
+                            publisher::close,
                             position,
-                            end)) {
-                new Applier(attempt, session, receiver, policy, position).run();
+                            end,
+                            policy::stallNanosMax);
+            try (receiver;
+                    SequenceFollower sequences = new SequenceFollower(attempt)) {
+                new Applier(attempt, session, receiver, sequences, policy, position).run();
+            } finally {
+                policy.stalled(receiver.stallNanos());
             }
         }
     }
