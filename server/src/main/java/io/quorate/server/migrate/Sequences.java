@@ -32,16 +32,6 @@ final class Sequences {
 
     private static final int MARGIN_PARTS = 100;
 
-    /// Skips values of a sequence, and returns the last of them. `numeric` keeps the distances from overflowing.
-    private static final String MARGIN =
-            """
-            SELECT CASE WHEN skipped > 0 THEN setval(seqrelid::regclass, (used + skipped * seqincrement)::int8) ELSE used END
-            FROM pg_sequence, %s s,
-                LATERAL (SELECT s.last_value::numeric - CASE WHEN s.is_called THEN 0 ELSE seqincrement END) drawn (used),
-                LATERAL (SELECT least(%d, div(CASE WHEN seqincrement > 0 THEN seqmax ELSE seqmin END - used, seqincrement::numeric * %d))) margin (skipped)
-            WHERE seqrelid = ?::regclass
-            """;
-
     private Sequences() {}
 
     /// The arguments of `setval` for each sequence.
@@ -104,9 +94,21 @@ final class Sequences {
     static void addMargin(SqlClient side, Consumer<String> out) throws SQLException {
         advancePastRows(side);
         for (String name : names(side)) {
-            String last = side.value(MARGIN.formatted(name, MARGIN_VALUES, MARGIN_PARTS), name);
+            String last = side.value(skipping(name), name);
             out.accept("Sequence %s continues after %s".formatted(name, last));
         }
+    }
+
+    /// Returns a query that skips the margin, and gives its last value. `numeric` keeps the distances from overflowing.
+    private static String skipping(String sequence) {
+        return """
+        SELECT CASE WHEN skipped > 0 THEN setval(seqrelid::regclass, (used + skipped * seqincrement)::int8) ELSE used END
+        FROM pg_sequence, %s s,
+            LATERAL (SELECT s.last_value::numeric - CASE WHEN s.is_called THEN 0 ELSE seqincrement END) drawn (used),
+            LATERAL (SELECT least(%d, div(CASE WHEN seqincrement > 0 THEN seqmax ELSE seqmin END - used, seqincrement::numeric * %d))) margin (skipped)
+        WHERE seqrelid = ?::regclass
+        """
+                .formatted(sequence, MARGIN_VALUES, MARGIN_PARTS);
     }
 
     /// Moves each sequence past the values in its columns. Release 0.5.0 did not follow sequences, and a value may have been
