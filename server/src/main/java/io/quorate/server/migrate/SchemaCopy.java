@@ -2,6 +2,7 @@ package io.quorate.server.migrate;
 
 import io.quorate.server.migrate.Findings.Kind;
 import io.quorate.server.migrate.side.Dump;
+import io.quorate.server.migrate.side.OlderLocales;
 import io.quorate.server.migrate.side.PresentedVersion;
 import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.SqlClient;
@@ -30,6 +31,7 @@ final class SchemaCopy {
                             .formatted(Dump.NAME));
     private static final String KEPT_ROLE =
             "the role exists in the target, and keeps its password, attributes, settings and memberships";
+    private static final Pattern PARAMETER_GRANT = Pattern.compile("GRANT [A-Z, ]+ ON PARAMETER ");
     private static final int STATEMENTS_PER_REPORT = 500;
 
     private final Target target;
@@ -55,6 +57,11 @@ final class SchemaCopy {
                 if (subject.lookingAt()
                         && existing.contains(Dump.unquoted(subject.group("role")))) {
                     findings.add(Kind.NOTE, KEPT_ROLE, subject.group("role"));
+                } else if (PARAMETER_GRANT.matcher(statement).lookingAt()) {
+                    findings.add(
+                            Kind.NOTE,
+                            "Quorate has no privileges on settings, so this is not moved",
+                            Dump.summary(statement));
                 } else {
                     client.execute("SAVEPOINT attempt");
                     client.execute(
@@ -77,8 +84,12 @@ final class SchemaCopy {
 
     /// Creates the dumped database with the version of PostgreSQL that suits its source.
     void database(Dump schema, String name, Source source) throws SQLException, IOException {
+        OlderLocales older;
+        try (SqlClient from = source.connect()) {
+            older = OlderLocales.of(from);
+        }
         database(
-                schema,
+                older.keptIn(schema),
                 name,
                 PresentedVersion.choose(
                         source, note -> findings.add(Kind.NOTE, note, source.database())));

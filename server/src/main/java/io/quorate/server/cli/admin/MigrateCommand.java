@@ -2,26 +2,20 @@ package io.quorate.server.cli.admin;
 
 import io.quorate.common.env.MachineTasks;
 import io.quorate.common.env.Turns;
+import io.quorate.common.error.QuorateException;
 import io.quorate.server.migrate.Consent;
 import io.quorate.server.migrate.Migration;
+import io.quorate.server.migrate.side.Exclusions;
 import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.Target;
-import io.quorate.tools.ConnectionUrl;
 import java.io.IOException;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.StringJoiner;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,10 +41,6 @@ public final class MigrateCommand {
 
     /// The options of all steps.
     abstract static class Step implements Callable<Integer> {
-        private static final Pattern HOST =
-                Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+\\])(?::(\\d{1,5}))?");
-        private static final int DEFAULT_PORT = 5432;
-
         @Spec private @Nullable CommandSpec spec;
 
         @Option(
@@ -89,7 +79,7 @@ public final class MigrateCommand {
                 names = "--accept",
                 paramLabel = "NAME",
                 description =
-                        "go on although this object or role is refused, missing or defined differently; repeatable")
+                        "go on although this object or role is refused, missing or defined differently, but not after a later difference; repeatable")
         private List<String> accepted = new ArrayList<>();
 
         @Option(
@@ -99,6 +89,19 @@ public final class MigrateCommand {
                         "do not compare the values of this schema.table or schema.table.column; repeatable")
         private List<String> acceptedRows = new ArrayList<>();
 
+        @Option(
+                names = "--exclude-schema",
+                paramLabel = "NAME",
+                description = "leave this schema out of the move; repeatable")
+        private List<String> excludedSchemas = new ArrayList<>();
+
+        @Option(
+                names = "--exclude-table",
+                paramLabel = "NAME",
+                description =
+                        "leave this schema.table out of the move, with its partitions and sequences; repeatable")
+        private List<String> excludedTables = new ArrayList<>();
+
         Target target() {
             return new Target(cluster.urlOfEachNode(), name == null ? source().database() : name);
         }
@@ -107,15 +110,26 @@ public final class MigrateCommand {
             Objects.requireNonNull(spec).commandLine().getOut().println(line);
         }
 
-        Migration migration() {
+        /// Returns the connection string that the argument of `--reverse` stands for.
+        @Nullable String connectionBack(@Nullable String argument) {
+            Target target = target();
+            return "".equals(argument)
+                    ? target.address(target.database()).withPasswords()
+                    : argument;
+        }
+
+        Migration migration() throws SQLException {
+            Exclusions exclusions =
+                    Exclusions.find(
+                            source(), Set.copyOf(excludedSchemas), Set.copyOf(excludedTables));
             return new Migration(
                     new MachineTasks(
                             Turns.ofThisProcess(),
                             broken -> {
                                 throw new IllegalStateException(broken);
                             }),
-                    source(),
-                    target(),
+                    source().without(exclusions),
+                    target().without(exclusions),
                     new Consent(
                             skipsRefused,
                             acceptsWiderAccess,
@@ -125,50 +139,11 @@ public final class MigrateCommand {
         }
 
         private Source source() {
-            String usage = "--source is no address like postgresql://user@host:port/database";
-            ConnectionUrl url;
             try {
-                url = ConnectionUrl.parse(source);
-            } catch (IllegalArgumentException malformed) {
-                throw new IllegalArgumentException(usage, malformed);
+                return Source.parse(source, System.getenv("QUORATE_SOURCE_PASSWORD"), programs);
+            } catch (QuorateException invalid) {
+                throw new IllegalArgumentException("--source: " + invalid.message(), invalid);
             }
-            StringJoiner hosts = new StringJoiner(",");
-            StringJoiner ports = new StringJoiner(",");
-            for (String each : url.hosts()) {
-                Matcher host = HOST.matcher(each);
-                int port =
-                        !host.matches()
-                                ? 0
-                                : host.group(2) == null
-                                        ? DEFAULT_PORT
-                                        : Integer.parseInt(host.group(2));
-                if (port < 1 || port > 65_535 || url.database().isEmpty()) {
-                    throw new IllegalArgumentException(usage);
-                }
-                hosts.add(host.group(1).replaceAll("[\\[\\]]", ""));
-                ports.add(Integer.toString(port));
-            }
-            Map<String, String> options =
-                    new TreeMap<>(
-                            Map.of(
-                                    "host",
-                                    hosts.toString(),
-                                    "port",
-                                    ports.toString(),
-                                    "dbname",
-                                    decoded(url.database())));
-            url.options()
-                    .forEach((option, value) ->
-                            options.put(
-                                    option.replace("channelBinding", "channel_binding"),
-                                    decoded(value)));
-            options.computeIfAbsent("password", _ -> System.getenv("QUORATE_SOURCE_PASSWORD"));
-            return Source.of(options, programs);
-        }
-
-        /// As in libpq, a plus sign stands for itself.
-        private static String decoded(String text) {
-            return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         }
     }
 
@@ -185,15 +160,28 @@ public final class MigrateCommand {
         }
     }
 
+    /// `--reverse` for the steps before `finish`.
+    static final class ReverseTrial {
+        @Option(
+                names = "--reverse",
+                paramLabel = "CONNINFO",
+                arity = "0..1",
+                fallbackValue = "",
+                description = "also try what finish needs for this option")
+        private @Nullable String argument;
+    }
+
     @Command(
             name = "check",
             description =
                     "Lists what Quorate would refuse or treat differently in a PostgreSQL database.",
             mixinStandardHelpOptions = true)
     static final class Check extends Step {
+        @Mixin private ReverseTrial reverse = new ReverseTrial();
+
         @Override
         public Integer call() throws SQLException, IOException, InterruptedException {
-            return migration().check() ? 0 : 1;
+            return migration().check(connectionBack(reverse.argument)) ? 0 : 1;
         }
     }
 
@@ -222,9 +210,11 @@ public final class MigrateCommand {
                         "read all rows, not only those that have changed since the last verify")
         private boolean readsAll;
 
+        @Mixin private ReverseTrial reverse = new ReverseTrial();
+
         @Override
         public Integer call() throws SQLException, IOException, InterruptedException {
-            migration().verify(recopied(), readsAll);
+            migration().verify(recopied(), readsAll, connectionBack(reverse.argument));
             return 0;
         }
     }
@@ -252,14 +242,7 @@ public final class MigrateCommand {
 
         @Override
         public Integer call() throws SQLException, IOException, InterruptedException {
-            Target target = target();
-            migration()
-                    .finish(
-                            acceptsSchemaChange,
-                            recopied(),
-                            "".equals(reverse)
-                                    ? target.address(target.database()).withPasswords()
-                                    : reverse);
+            migration().finish(acceptsSchemaChange, recopied(), connectionBack(reverse));
             return 0;
         }
     }

@@ -1,15 +1,18 @@
 package io.quorate.server.migrate.side;
 
+import io.quorate.server.subscription.Connections;
 import io.quorate.sql.internal.replication.ConnectionString;
 import io.quorate.sql.internal.replication.DriverOptions;
 import io.quorate.tools.ConnectionUrl;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
@@ -18,15 +21,36 @@ import org.postgresql.Driver;
 public final class Target {
     private final List<String> urls;
     private final String database;
+    private final Exclusions exclusions;
 
     /// @param urls a JDBC URL of an existing database for each node
     /// @param database the name of the new database
     public Target(List<String> urls, String database) {
+        this(urls, database, Exclusions.NONE);
+    }
+
+    private Target(List<String> urls, String database, Exclusions exclusions) {
         if (database.isEmpty() || database.getBytes(StandardCharsets.UTF_8).length > 63) {
             throw new IllegalArgumentException("a database name has 1 to 63 bytes");
         }
         this.urls = List.copyOf(urls);
         this.database = database;
+        this.exclusions = exclusions;
+    }
+
+    public Target without(Exclusions excluded) {
+        return new Target(urls, database, excluded);
+    }
+
+    /// Each node as a target of its own, by its address.
+    public Map<String, Target> nodes() {
+        Map<String, Target> nodes = new LinkedHashMap<>();
+        for (String url : urls) {
+            nodes.put(
+                    ConnectionUrl.parse(url).hosts().getFirst(),
+                    new Target(List.of(url), database));
+        }
+        return nodes;
     }
 
     public String database() {
@@ -39,7 +63,7 @@ public final class Target {
     }
 
     public SqlClient connect(@Nullable String name) throws SQLException {
-        return connect(name, Map.of());
+        return exclusions.applyTo(connect(name, Map.of()));
     }
 
     /// Opens a replication connection to the new database.
@@ -49,25 +73,19 @@ public final class Target {
 
     /// A database on all nodes, as libpq addresses it.
     public ConnectionString address(String name) {
-        List<Properties> nodes = urls.stream().map(Target::parse).toList();
-        Map<String, String> options = DriverOptions.optionsOf(nodes.getFirst());
-        if (nodes.getFirst().getProperty("ssl", "false").matches("(?i)true|")) {
-            options.putIfAbsent("sslmode", "verify-full");
+        List<Map<String, String>> nodes =
+                urls.stream().map(url -> Connections.optionsOf(url).options()).toList();
+        Map<String, String> options = new TreeMap<>(nodes.getFirst());
+        options.remove("passfile");
+        options.remove(DriverOptions.SESSION_ATTRIBUTES);
+        for (String list : List.of("host", "hostaddr", "port")) {
+            options.computeIfPresent(
+                    list,
+                    (_, _) ->
+                            nodes.stream()
+                                    .map(node -> node.getOrDefault(list, ""))
+                                    .collect(Collectors.joining(",")));
         }
-        // libpq applies its own rule, by the files of the machine on which it runs.
-        options.computeIfPresent(
-                "sslmode",
-                (_, mode) -> nodes.getFirst().getProperty(ConnectionUrl.GIVEN_SSL_MODE, mode));
-        options.put(
-                "host",
-                nodes.stream()
-                        .map(node -> node.getProperty("PGHOST").replaceAll("[\\[\\]]", ""))
-                        .collect(Collectors.joining(",")));
-        options.put(
-                "port",
-                nodes.stream()
-                        .map(node -> node.getProperty("PGPORT"))
-                        .collect(Collectors.joining(",")));
         options.put("dbname", name);
         return new ConnectionString(options);
     }
@@ -88,6 +106,10 @@ public final class Target {
         for (int node = 0; ; node++) {
             Properties properties = parse(urls.get(node));
             properties.putAll(further);
+            if (name != null) {
+                // The new database may be a standby.
+                properties.remove(DriverOptions.SESSION_ATTRIBUTES);
+            }
             String url =
                     "jdbc:postgresql://%s:%s/%s"
                             .formatted(
