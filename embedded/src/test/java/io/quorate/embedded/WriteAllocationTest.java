@@ -19,8 +19,8 @@ import org.junit.jupiter.api.TestInstance;
 @Order(2)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WriteAllocationTest {
-    private static final int ENTRY_BYTES_MAX = 5_700;
-    private static final int FIRING_BYTES_MAX = 23_000;
+    private static final int ENTRY_BYTES_MAX = 4_600;
+    private static final int FIRING_BYTES_MAX = 21_000;
 
     private static final int ROUNDS = 6;
     private static final int STATEMENTS_PER_ROUND = 4;

@@ -34,15 +34,24 @@ public final class VersionKey {
     }
 
     public static ByteSlice userKey(ByteSlice versionKey) {
+        return userKeyAfterZeros(versionKey, 0);
+    }
+
+    /// Returns the user key of a version key, behind this many zero bytes.
+    public static ByteSlice userKeyAfterZeros(ByteSlice versionKey, int zeros) {
         if (versionKey.length() <= TIMESTAMP_BYTES) {
             throw new CorruptBytes("not a version key: " + versionKey);
         }
-        return userKeyOf(prefixOf(versionKey));
+        return decode(versionKey, versionKey.length() - TIMESTAMP_BYTES, zeros);
     }
 
     /// The user key that has this [#prefix].
     public static ByteSlice userKeyOf(ByteSlice prefix) {
-        int length = prefix.length();
+        return decode(prefix, prefix.length(), 0);
+    }
+
+    /// Decodes the prefix in the first `length` bytes.
+    private static ByteSlice decode(ByteSlice prefix, int length, int zeros) {
         if (length == 0 || length % (GROUP_BYTES + 1) != 0) {
             throw new CorruptBytes("not the prefix of a version key: " + prefix);
         }
@@ -51,13 +60,14 @@ public final class VersionKey {
         if (padding > GROUP_BYTES) {
             throw new CorruptBytes("not the prefix of a version key: " + prefix);
         }
-        byte[] key = new byte[groups * GROUP_BYTES - padding];
-        int whole = key.length / GROUP_BYTES;
+        int keyBytes = groups * GROUP_BYTES - padding;
+        byte[] key = new byte[zeros + keyBytes];
+        int whole = keyBytes / GROUP_BYTES;
         for (int group = 0; group < whole; group++) {
-            LONGS.set(key, group * GROUP_BYTES, prefix.getLong(group * (GROUP_BYTES + 1)));
+            LONGS.set(key, zeros + group * GROUP_BYTES, prefix.getLong(group * (GROUP_BYTES + 1)));
         }
-        for (int i = whole * GROUP_BYTES; i < key.length; i++) {
-            key[i] = prefix.get(i + whole);
+        for (int i = whole * GROUP_BYTES; i < keyBytes; i++) {
+            key[zeros + i] = prefix.get(i + whole);
         }
         return ByteSlice.wrap(key);
     }
@@ -75,7 +85,12 @@ public final class VersionKey {
     }
 
     public static Timestamp timestamp(ByteSlice versionKey) {
-        return new Timestamp(~versionKey.getLong(versionKey.length() - TIMESTAMP_BYTES));
+        return new Timestamp(timestampValue(versionKey));
+    }
+
+    /// As [#timestamp], without an allocation.
+    public static long timestampValue(ByteSlice versionKey) {
+        return ~versionKey.getLong(versionKey.length() - TIMESTAMP_BYTES);
     }
 
     /// Whether this is a version of the user key with that prefix.

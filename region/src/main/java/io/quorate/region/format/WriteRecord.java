@@ -165,10 +165,10 @@ public record WriteRecord(
         return isPut(bytes) && bytes.get(VALUE_OFFSET) == 0;
     }
 
-    /// An upper bound on the start timestamps of the transactions in an encoded record at `at`.
-    public static Timestamp latestStart(ByteSlice bytes, Timestamp at) {
+    /// An upper bound on the start timestamps in an encoded record at `at`, all as plain values.
+    public static long latestStart(ByteSlice bytes, long at) {
         return bytes.length() > VALUE_OFFSET && bytes.get(0) == VERSION_PLAIN
-                ? new Timestamp(bytes.getLong(START_OFFSET))
+                ? bytes.getLong(START_OFFSET)
                 : at;
     }
 

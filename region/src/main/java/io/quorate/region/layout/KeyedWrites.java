@@ -23,9 +23,14 @@ public final class KeyedWrites {
 
     /// One write to a user key.
     ///
+    /// @param sectionKey of a write record: its key in the newest section, of which `key` is a part
     /// @param replaced of a change: the [entry][NewestSection] that it follows, or no bytes if the
     ///     key had no row. Null if the store has to look that up
-    public record Write(ByteSlice key, EngineBatch.Write stored, @Nullable ByteSlice replaced) {}
+    public record Write(
+            ByteSlice key,
+            @Nullable ByteSlice sectionKey,
+            EngineBatch.Write stored,
+            @Nullable ByteSlice replaced) {}
 
     /// All writes to one user key, in the order of the batch.
     public record OfKey(ByteSlice key, List<Write> writes) {}
@@ -49,16 +54,19 @@ public final class KeyedWrites {
                 if (before == null && (record == null || WriteRecord.isChange(record))) {
                     unknown++;
                 }
-                newestValue = Math.max(newestValue, VersionKey.timestamp(write.key()).value());
+                newestValue = Math.max(newestValue, VersionKey.timestampValue(write.key()));
             }
             if (write.family() == Family.STATE) {
                 state.add(write);
+            } else if (write.family() == Family.WRITE) {
+                ByteSlice sectionKey = NewestSection.keyOfVersion(write.key());
+                all.add(new Write(NewestSection.userKey(sectionKey), sectionKey, write, before));
             } else {
                 ByteSlice key =
                         write.family() == Family.LOCK
                                 ? write.key()
                                 : VersionKey.userKey(write.key());
-                all.add(new Write(key, write, before));
+                all.add(new Write(key, null, write, null));
             }
         }
         lookups = unknown;

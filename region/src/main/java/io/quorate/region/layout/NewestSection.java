@@ -8,6 +8,9 @@ import io.quorate.region.format.Version;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.tso.api.Timestamp;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +22,19 @@ public final class NewestSection {
     /// The end of this section, and the start of the history.
     static final ByteSlice END = Generation.KEY_SPACE;
 
+    private static final VarHandle LONGS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private NewestSection() {}
+
+    /// Returns the key in this section of a version key's user key.
+    static ByteSlice keyOfVersion(ByteSlice versionKey) {
+        return VersionKey.userKeyAfterZeros(versionKey, START.length());
+    }
+
+    static ByteSlice userKey(ByteSlice key) {
+        return key.slice(START.length());
+    }
 
     public static ByteSlice key(ByteSlice userKey) {
         return START.concat(userKey);
@@ -35,10 +50,10 @@ public final class NewestSection {
     }
 
     public static ByteSlice entry(Timestamp commit, ByteSlice record) {
-        ByteWriter out = new ByteWriter(Long.BYTES + record.length());
-        out.putLong(commit.value());
-        out.putRaw(record);
-        return out.intoSlice();
+        byte[] entry = new byte[Long.BYTES + record.length()];
+        LONGS.set(entry, 0, commit.value());
+        record.copyTo(entry, Long.BYTES);
+        return ByteSlice.wrap(entry);
     }
 
     /// Encodes an entry in a buffer. The result is valid until the buffer changes.

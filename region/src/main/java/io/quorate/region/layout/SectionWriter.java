@@ -45,6 +45,7 @@ final class SectionWriter {
 
     // Of the key that is being translated.
     private ByteSlice key = ByteSlice.EMPTY;
+    private @Nullable ByteSlice knownSectionKey;
     private int firstValue;
     private int firstInHistory;
     private boolean isEntryWritten;
@@ -103,7 +104,9 @@ final class SectionWriter {
 
     private void translate(KeyedWrites.OfKey group) {
         beginKey(group.key());
-        for (KeyedWrites.Write keyed : group.writes()) {
+        for (int i = 0; i < group.writes().size(); i++) {
+            KeyedWrites.Write keyed = group.writes().get(i);
+            knownSectionKey = knownSectionKey == null ? keyed.sectionKey() : knownSectionKey;
             Write write = keyed.stored();
             ByteSlice value = write.value();
             if (write.family() == Family.DEFAULT) {
@@ -123,6 +126,7 @@ final class SectionWriter {
 
     private void beginKey(ByteSlice userKey) {
         key = userKey;
+        knownSectionKey = null;
         firstValue = values.size();
         firstInHistory = history.size();
         isEntryWritten = false;
@@ -130,7 +134,7 @@ final class SectionWriter {
 
     private void endKey() {
         if (isEntryWritten) {
-            entries.add(new Write(Family.WRITE, NewestSection.key(key), writtenEntry));
+            entries.add(new Write(Family.WRITE, sectionKey(), writtenEntry));
         }
     }
 
@@ -309,8 +313,12 @@ final class SectionWriter {
         if (isEntryWritten) {
             return writtenEntry;
         }
-        ByteSlice sectionKey = NewestSection.key(key);
+        ByteSlice sectionKey = sectionKey();
         return lookup == null ? stored.get(Family.WRITE, sectionKey) : lookup.entry(sectionKey);
+    }
+
+    private ByteSlice sectionKey() {
+        return knownSectionKey == null ? NewestSection.key(key) : knownSectionKey;
     }
 
     private void writeEntry(@Nullable ByteSlice entry) {

@@ -25,8 +25,8 @@ public final class HeadUpdates implements HeadUpdate {
     public static List<HeadUpdate> of(KeyedWrites batch) {
         List<HeadUpdate> updates = new ArrayList<>(batch.keys().size());
         for (KeyedWrites.OfKey group : batch.keys()) {
-            for (KeyedWrites.Write write : group.writes()) {
-                if (concernsHead(write.stored())) {
+            for (int i = 0; i < group.writes().size(); i++) {
+                if (concernsHead(group.writes().get(i).stored())) {
                     updates.add(new HeadUpdates(group));
                     break;
                 }

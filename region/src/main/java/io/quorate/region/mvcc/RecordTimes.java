@@ -40,10 +40,10 @@ public final class RecordTimes {
     /// @param record null if it is deleted
     public void add(ByteSlice versionKey, @Nullable ByteSlice record) {
         int slot = Table.slotOf(VersionKey.prefixOf(versionKey));
-        Timestamp at = VersionKey.timestamp(versionKey);
-        Timestamp start = record == null ? at : WriteRecord.latestStart(record, at);
-        table.newest.accumulateAndGet(slot, at.value(), Math::max);
-        table.newest.accumulateAndGet(slot + 1, start.value(), Math::max);
+        long at = VersionKey.timestampValue(versionKey);
+        table.newest.accumulateAndGet(slot, at, Math::max);
+        table.newest.accumulateAndGet(
+                slot + 1, record == null ? at : WriteRecord.latestStart(record, at), Math::max);
     }
 
     /// Reports records of unknown keys: those of the engine at a start, of a snapshot, a merged region or a file.

@@ -753,7 +753,7 @@ final class RegionMachine implements BatchingMachine {
             }
             replaced.addAll(write.replaced());
             long records = 0;
-            Timestamp newest = applied.newest();
+            long newest = applied.newest().value();
             for (EngineBatch.Write one : write.writes().writes()) {
                 ByteSlice value = one.value();
                 writes.add(one);
@@ -766,10 +766,10 @@ final class RegionMachine implements BatchingMachine {
                 } else if (one.family() == Family.WRITE) {
                     records++;
                     recordTimes.add(one.key(), value);
-                    newest = Timestamp.max(newest, VersionKey.timestamp(one.key()));
+                    newest = Math.max(newest, VersionKey.timestampValue(one.key()));
                 }
             }
-            applied = applied.withWritten(applied.unswept() + records, newest);
+            applied = applied.withWritten(applied.unswept() + records, new Timestamp(newest));
             return new ApplyResult.Written();
         }
 

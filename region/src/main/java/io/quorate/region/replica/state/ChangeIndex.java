@@ -55,20 +55,32 @@ public final class ChangeIndex {
     ///
     /// @param index of its last log entry
     public void addKeysOf(EngineBatch batch, long index) {
-        ByteWriter spans = new ByteWriter();
-        spans.putByte(VERSION);
-        Timestamp newest = Timestamp.ZERO;
+        int bytes = 1;
+        long newest = 0;
         for (EngineBatch.Write write : batch.writes()) {
-            ByteSlice record = write.value();
-            if (write.family() == Family.WRITE && record != null && WriteRecord.isChange(record)) {
-                newest = Timestamp.max(newest, VersionKey.timestamp(write.key()));
+            if (isChange(write)) {
+                bytes += write.key().length();
+                newest = Math.max(newest, VersionKey.timestampValue(write.key()));
+            }
+        }
+        if (newest == 0) {
+            return;
+        }
+        // The lengths take less room than the timestamps that are left out.
+        ByteWriter spans = new ByteWriter(bytes);
+        spans.putByte(VERSION);
+        for (EngineBatch.Write write : batch.writes()) {
+            if (isChange(write)) {
                 spans.putBytes(VersionKey.prefixOf(write.key()));
                 spans.putBytes(ByteSlice.EMPTY);
             }
         }
-        if (newest.isAfter(Timestamp.ZERO)) {
-            add(batch, newest, index, spans);
-        }
+        add(batch, new Timestamp(newest), index, spans);
+    }
+
+    private static boolean isChange(EngineBatch.Write write) {
+        ByteSlice record = write.value();
+        return write.family() == Family.WRITE && record != null && WriteRecord.isChange(record);
     }
 
     /// Lists the keys of a file, before it is ingested.
