@@ -44,7 +44,7 @@ final class KeyHistory implements AutoCloseable {
         for (int position : searchOrder(oldest, likely, ofNewest)) {
             Cursor cursor = cursor(position, prefix);
             cursor.seek(target);
-            ByteSlice entry = KeyRecords.firstChange(cursor, prefix);
+            ByteSlice entry = KeyRecords.firstChange(cursor, prefix, oldest == cursors.length - 1);
             if (entry == null) {
                 continue;
             }

@@ -127,13 +127,22 @@ public final class KeyRecords implements AutoCloseable {
 
     /// The entry of a key's first change from the cursor on. The cursor is left on it, or after the key.
     public static @Nullable ByteSlice firstChange(Cursor cursor, ByteSlice prefix) {
+        return firstChange(cursor, prefix, true);
+    }
+
+    /// As [#firstChange(Cursor, ByteSlice)], for a cursor that may show only a part of the history.
+    ///
+    /// A lock record says that its key never changed if the leader had collected the key's deletion.
+    /// This store may still have that deletion, and in another generation the versions that it hides.
+    /// So the search of a part steps on, and finds the deletion.
+    static @Nullable ByteSlice firstChange(Cursor cursor, ByteSlice prefix, boolean showsAll) {
         while (isOn(cursor, prefix)) {
             ByteSlice record = cursor.value();
             if (WriteRecord.isChange(record)) {
                 return NewestSection.entry(VersionKey.timestamp(cursor.key()), record);
             }
             Timestamp lastChange = WriteRecord.decode(record).lastChange();
-            if (lastChange == null) {
+            if (lastChange == null || (!showsAll && lastChange.equals(Timestamp.ZERO))) {
                 cursor.next();
             } else {
                 cursor.seek(VersionKey.withTimestamp(prefix, lastChange));

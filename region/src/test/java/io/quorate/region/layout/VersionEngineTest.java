@@ -43,6 +43,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares the engine with one sorted map of all records, under writes, steps of the conversion, files, sweeps, generations,
 /// copies and crashes.
@@ -101,6 +102,31 @@ class VersionEngineTest {
                                             DecidedLocks.NONE)
                                     .error())
                     .isInstanceOf(KeyError.WriteConflict.class);
+        }
+    }
+
+    /// The leader has collected the deleted row, so its lock record says that the key never changed.
+    /// This store lags, and a faster region has raised the bound of its older generation.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLockOfACollectedRowRevealsNoOlderVersion(boolean isInFirstGeneration) {
+        Run run = new Run(1);
+        run.engine.convert(1);
+        if (!isInFirstGeneration) {
+            run.engine.beginGeneration(Timestamp.ZERO);
+        }
+        run.commit(key(5), Kind.PUT);
+        run.commit(key(5), Kind.PUT);
+        run.engine.beginGeneration(new Timestamp(1_000));
+        run.commit(key(5), Kind.DELETE);
+        WriteRecord lock = run.add(key(5), Kind.LOCK, 0).withLastChange(Timestamp.ZERO);
+        run.put(Family.WRITE, run.model.firstKey(), lock.encode());
+        Timestamp read = new Timestamp(run.time);
+        run.commit(key(5), Kind.PUT);
+
+        try (VersionSnapshot now = run.engine.snapshot();
+                MvccReader reader = new MvccReader(now, KeyRange.ALL)) {
+            assertThat(reader.valueAt(key(5), read)).isNull();
         }
     }
 
@@ -338,6 +364,11 @@ class VersionEngineTest {
             EngineBatch batch = new EngineBatch();
             batch.put(family, key, value);
             apply(() -> engine.write(batch));
+        }
+
+        void commit(ByteSlice key, Kind kind) {
+            WriteRecord record = add(key, kind, 0);
+            put(Family.WRITE, VersionKey.encode(key, new Timestamp(time - 1)), record.encode());
         }
 
         void apply(Runnable entry) {
