@@ -3,10 +3,12 @@ package io.quorate.region.engine;
 import io.quorate.common.check.Check;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -16,7 +18,9 @@ final class ColumnFamilies implements AutoCloseable {
     private final EngineDirectory home;
     private final ColumnFamilyDescriptor history;
     private final Function<ColumnFamilyHandle, Open> opener;
-    private final ReentrantLock creating = new ReentrantLock();
+
+    /// Exclusive while a column family is created, and shared during a flush.
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
     /// In the order of [ColumnFamily], of which the last may be missing.
     private volatile List<Open> open;
@@ -56,13 +60,27 @@ final class ColumnFamilies implements AutoCloseable {
         return open.stream().map(Open::handle).toList();
     }
 
+    /// Flushes all column families as of one moment. None is created meanwhile, because:
+    ///
+    /// 1. The flush would list the families without the new one.
+    /// 2. An applier would write a replaced version to the new one, and its applied index to STATE.
+    /// 3. RocksDB would flush only the listed ones, and a crash would lose that version for good.
+    void flush(FlushOptions options) throws RocksDBException {
+        lock.readLock().lock();
+        try {
+            db.flush(options, handles());
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
     /// Creates a column family before its first write, unless it exists.
     void create(ColumnFamily family) throws RocksDBException {
         if (has(family)) {
             return;
         }
         Check.that(family == ColumnFamily.HISTORY, "the others are created with the database");
-        creating.lock();
+        lock.writeLock().lock();
         try {
             if (!has(family)) {
                 home.raiseFormat();
@@ -71,7 +89,7 @@ final class ColumnFamilies implements AutoCloseable {
                 open = List.copyOf(more);
             }
         } finally {
-            creating.unlock();
+            lock.writeLock().unlock();
         }
     }
 

@@ -498,7 +498,7 @@ public final class RocksEngine implements StorageEngine {
                     db.getLongProperty(handle(ColumnFamily.LOCK), DELETES_IN_MEMORY));
             diskFull.retry(() -> {
                 requireRoomToFlush();
-                db.flush(options, families.handles());
+                families.flush(options);
             });
         } catch (RocksDBException e) {
             throw failed("flush", e);

@@ -1,0 +1,95 @@
+package io.quorate.region.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+class ColumnFamiliesTest {
+    private static final byte[] KEY = {1};
+
+    @TempDir Path directory;
+
+    @Test
+    void aFlushKeepsABatchWholeThatCreatesTheHistory()
+            throws RocksDBException, InterruptedException, ExecutionException {
+        try (RocksEngine engine = RocksEngine.open(directory, 64 << 20);
+                ColumnFamilyOptions options = new ColumnFamilyOptions();
+                FlushOptions flush = new FlushOptions().setWaitForFlush(true);
+                Overtaken db = new Overtaken(engine.db())) {
+            ColumnFamilies families =
+                    new ColumnFamilies(
+                            db,
+                            new EngineDirectory(directory),
+                            Stream.of(ColumnFamily.values())
+                                    .filter(engine::has)
+                                    .map(engine::handle)
+                                    .toList(),
+                            new ColumnFamilyDescriptor(ColumnFamily.HISTORY.rocksName(), options),
+                            handle -> new ColumnFamilies.Open(handle, handle.getID(), null, null));
+            FutureTask<Boolean> applier = new FutureTask<>(() -> apply(db, families));
+            db.rival = new Thread(applier);
+
+            families.flush(flush);
+
+            assertThat(applier.get()).isTrue();
+            try (ColumnFamilyHandle history = families.get(ColumnFamily.HISTORY).handle()) {
+                assertThat(isDurable(db, history))
+                        .isEqualTo(isDurable(db, engine.handle(ColumnFamily.STATE)));
+            }
+        }
+    }
+
+    private static boolean apply(RocksDB db, ColumnFamilies families) throws RocksDBException {
+        families.create(ColumnFamily.HISTORY);
+        try (WriteBatch batch = new WriteBatch();
+                WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
+            batch.put(families.get(ColumnFamily.HISTORY).handle(), KEY, KEY);
+            batch.put(families.get(ColumnFamily.STATE).handle(), KEY, KEY);
+            db.write(unlogged, batch);
+        }
+        return true;
+    }
+
+    private static boolean isDurable(RocksDB db, ColumnFamilyHandle family)
+            throws RocksDBException {
+        try (ReadOptions persisted = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER)) {
+            return db.get(family, persisted, KEY) != null;
+        }
+    }
+
+    /// An open database whose flush begins only after another thread has ended, or waits for a lock.
+    private static final class Overtaken extends RocksDB {
+        Thread rival;
+
+        Overtaken(RocksDB open) {
+            super(open.getNativeHandle());
+            disOwnNativeHandle();
+        }
+
+        @Override
+        public void flush(FlushOptions options, List<ColumnFamilyHandle> families)
+                throws RocksDBException {
+            rival.start();
+            while (rival.isAlive() && rival.getState() != Thread.State.WAITING) {
+                Thread.onSpinWait();
+            }
+            super.flush(options, families);
+        }
+    }
+}
