@@ -35,22 +35,15 @@ record StoreProgress(List<RegionRecords.Progress> regions) {
                         >= SPAN_SHARE * (newestMillis - collected().millis());
     }
 
-    /// Returns whether no read or command of any region needs a generation.
+    /// Returns whether no read or command of any region needs a generation. A region whose records
+    /// are all older than its last collection is not collected again, and needs none.
     boolean hasExpired(Generation closed) {
         return regions.stream()
-                .allMatch(region ->
-                        region.retention().collected().isAfter(closed.newest())
-                                || hasOnlyGarbage(region));
-    }
-
-    /// Returns whether a region has had no record since it was last collected. It is not collected
-    /// again then.
-    private static boolean hasOnlyGarbage(RegionRecords.Progress region) {
-        // The rollback record of a transaction that started at the safe point still refuses its
-        // prewrites.
-        return region.applied().unswept() == 0
-                && !(region.applied().newest().equals(region.retention().safePoint())
-                        && region.applied().newest().isAfter(Timestamp.ZERO));
+                .allMatch(region -> {
+                    Timestamp collected = region.retention().collected();
+                    return collected.isAfter(closed.newest())
+                            || !region.applied().hasRecordSince(collected);
+                });
     }
 
     /// Returns whether the cluster has collected a generation. It [expires][#hasExpired] when the

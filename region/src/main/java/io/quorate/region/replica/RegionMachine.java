@@ -216,6 +216,11 @@ final class RegionMachine implements BatchingMachine {
         return applied.unswept();
     }
 
+    /// Returns whether the replica keeps its store's generations until it is collected further.
+    boolean holdsGenerations() {
+        return applied.hasRecordSince(retention.collected());
+    }
+
     List<RegionDescriptor> lastDivision() {
         return lastDivision;
     }

@@ -579,10 +579,9 @@ public final class RegionReplica {
     }
 
     private RegionReply collected() {
-        long unswept = machine.unswept();
         return new RegionReply.Collected(
                 null,
-                sweeper.isWorthIt(unswept) ? unswept : 0,
+                sweeper.garbage(),
                 machine.retention().collected(),
                 machine.descriptor().range().end());
     }

@@ -71,13 +71,18 @@ final class Sweeper {
         this.machine = machine;
     }
 
+    /// Returns the number of records for which the region asks to be collected; zero if it need not be.
+    long garbage() {
+        long unswept = machine.unswept();
+        if (ClusterFeature.HISTORY_GENERATIONS.isActive(context.env())) {
+            return Math.max(unswept, machine.holdsGenerations() ? 1 : 0);
+        }
+        return isWorthIt(unswept) ? unswept : 0;
+    }
+
     /// Whether a sweep pays after so many records were written. A region of few large rows never reaches the minimum, nor
     /// does one of a small region size: unswept, it would neither free its space nor merge.
-    boolean isWorthIt(long unswept) {
-        // A region that is not collected would keep the generations of all its stores.
-        if (ClusterFeature.HISTORY_GENERATIONS.isActive(context.env())) {
-            return unswept > 0;
-        }
+    private boolean isWorthIt(long unswept) {
         if (unswept >= context.garbageMin()) {
             return unswept >= Math.min(kept / GARBAGE_SHARE, GARBAGE_ALWAYS_WORTH_IT);
         }

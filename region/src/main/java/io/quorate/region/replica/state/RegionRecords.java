@@ -52,6 +52,11 @@ public final class RegionRecords {
         public Applied withWritten(long records, Timestamp newestRecord) {
             return new Applied(index, term, records, newestRecord);
         }
+
+        /// Returns whether the region has had a record at or after a timestamp, also in a file.
+        public boolean hasRecordSince(Timestamp oldest) {
+            return newest.isAfter(Timestamp.ZERO) && !newest.isBefore(oldest);
+        }
     }
 
     /// How far a region has been written and collected.
