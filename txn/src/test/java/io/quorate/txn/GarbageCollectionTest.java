@@ -23,9 +23,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +49,11 @@ class GarbageCollectionTest {
     private Timestamp[] lockFree = {};
     private Timestamp[] swept = {};
     private int down = -1;
+    private long keptMillis;
+
+    /// The regions that report garbage.
+    private IntPredicate hasGarbage = _ -> true;
+
     private NodeId leader = NODE;
 
     private void start(int regions, int nodes, long intervalSeconds) {
@@ -63,7 +71,7 @@ class GarbageCollectionTest {
                         TxnFaults.NONE)
                 .collectGarbage(
                         ids,
-                        new GarbageConfig(0, intervalSeconds * 1_000_000_000L),
+                        new GarbageConfig(keptMillis, intervalSeconds * 1_000_000_000L),
                         new DeadRanges());
     }
 
@@ -93,6 +101,24 @@ class GarbageCollectionTest {
 
         assertThat(fenced[2]).as("regions behind it are visited").isGreaterThan(fenced[1]);
         assertThat(swept).containsOnly(fenced[1]);
+    }
+
+    /// Each round writes to the log of every region, however few have garbage.
+    @Test
+    void scatteredWritesCauseFourRoundsInAWindow() {
+        keptMillis = 600_000;
+        hasGarbage = _ -> false;
+        start(20, 1, 60);
+        world.runFor(Duration.ofMinutes(10));
+        Set<Timestamp> rounds = new HashSet<>();
+        for (int minute = 0; minute < 20; minute++) {
+            int written = minute;
+            hasGarbage = region -> region == written;
+            world.runFor(Duration.ofMinutes(1));
+            rounds.add(fenced[0]);
+        }
+
+        assertThat(rounds).hasSizeBetween(6, 8);
     }
 
     /// Five requests to each region and one for each dead range, sixteen at a time.
@@ -206,7 +232,11 @@ class GarbageCollectionTest {
                 return new SendResult.Answered(new RegionReply.Locks(null, List.of()));
             }
             return new SendResult.Answered(
-                    new RegionReply.Collected(null, 1, swept[index], region.range().end()));
+                    new RegionReply.Collected(
+                            null,
+                            hasGarbage.test(index) ? 1 : 0,
+                            swept[index],
+                            region.range().end()));
         }
 
         @Override

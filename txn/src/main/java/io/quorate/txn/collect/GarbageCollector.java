@@ -243,10 +243,16 @@ public final class GarbageCollector implements GarbageCollection {
     /// Whether there may be much to delete that the last sweep had to leave: it is not worth going through
     /// a region for the versions of a few seconds.
     private boolean isWorthIt(Told region, Timestamp safePoint) {
-        long since = safePoint.millis() - region.answer().collected().millis();
-        // The generations, which expire later than single versions, cost nothing to check.
-        int roundsPerWindow = ClusterFeature.HISTORY_GENERATIONS.isActive(env) ? 4 : 2;
-        return region.garbage() > 0 && since >= config.keptMillis() / roundsPerWindow;
+        Timestamp last = region.answer().collected();
+        long intervalMillis = config.keptMillis() / 2;
+        if (ClusterFeature.HISTORY_GENERATIONS.isActive(env)) {
+            // Generations expire later than single versions, so rounds are more frequent. One
+            // record
+            // asks for a round then, which writes to every region: so the last round counts too.
+            last = Timestamp.max(last, collected);
+            intervalMillis /= 2;
+        }
+        return region.garbage() > 0 && safePoint.millis() - last.millis() >= intervalMillis;
     }
 
     /// Returns whether a region takes part in any round that happens. A store drops a generation
