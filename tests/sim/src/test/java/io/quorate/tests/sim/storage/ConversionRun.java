@@ -7,7 +7,6 @@ import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
-import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.SnapshotConfig;
@@ -22,7 +21,6 @@ import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
-import io.quorate.tests.sim.SqlConversation;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.bank.BankOpening;
 import io.quorate.txn.api.GarbageConfig;
@@ -269,22 +267,7 @@ final class ConversionRun implements AutoCloseable {
 
     /// Whether all replicas could be compared. None may differ.
     private boolean checkReplicas() {
-        Cluster.Node node = cluster.running().getLast();
-        List<String> verdicts =
-                world.call(
-                        node.env(),
-                        () -> {
-                            try (SqlConversation session = engines.converse(node)) {
-                                return session.execute("ADMIN CHECK REPLICAS").stream()
-                                        .map(row -> String.valueOf(row[1]))
-                                        .toList();
-                            } catch (QuorateException error) {
-                                Statements.checkAborted(error);
-                                return List.of("unavailable");
-                            }
-                        });
-        assertThat(verdicts).isNotEmpty().isSubsetOf("consistent", "incomplete", "unavailable");
-        boolean isComplete = verdicts.stream().allMatch("consistent"::equals);
+        boolean isComplete = ReplicaComparison.run(world, cluster, engines);
         if (isComplete) {
             missing.remove("replica check");
         }

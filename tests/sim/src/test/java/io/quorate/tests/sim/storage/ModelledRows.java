@@ -16,7 +16,9 @@ import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.WaitPolicy;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -24,8 +26,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,9 +50,14 @@ final class ModelledRows {
     private final Consumer<String> events;
     private final SortedMap<ByteSlice, ByteSlice> rows = new TreeMap<>();
     private final List<State> states = new ArrayList<>();
+
+    /// The rows just before and at each commit whose timestamp is certain.
+    private final List<State> aroundCommits = new ArrayList<>();
+
     private int nextKey = HOT_KEYS;
 
-    private record State(Timestamp at, SortedMap<ByteSlice, ByteSlice> rows) {}
+    /// The rows that a read at a timestamp must see.
+    record State(Timestamp at, SortedMap<ByteSlice, ByteSlice> rows) {}
 
     /// @param events told the name of each check that has passed
     ModelledRows(SimWorld world, Cluster cluster, String prefix, Consumer<String> events) {
@@ -64,8 +73,33 @@ final class ModelledRows {
         return key(random.nextInt(random.chance(0.7) ? HOT_KEYS : nextKey));
     }
 
+    KeyRange range() {
+        return range;
+    }
+
+    /// Returns every key that has had a row, and some others.
+    List<ByteSlice> keys() {
+        return IntStream.range(0, nextKey).mapToObj(this::key).toList();
+    }
+
+    /// Returns all known states, oldest first.
+    List<State> history() {
+        return Stream.concat(states.stream(), aroundCommits.stream())
+                .sorted(Comparator.comparing(State::at))
+                .toList();
+    }
+
     /// Puts and deletes a few rows.
     void change() {
+        change(List.of());
+    }
+
+    /// Changes a few rows, and commits the locks of other keys, which need not have rows.
+    void lockAndChange() {
+        change(Stream.generate(this::anyKey).limit(4).distinct().sorted().toList());
+    }
+
+    private void change(List<ByteSlice> locked) {
         SortedMap<ByteSlice, Optional<ByteSlice>> writes = new TreeMap<>();
         for (int left = 1 + random.nextInt(6); left > 0; left--) {
             writes.put(
@@ -74,8 +108,13 @@ final class ModelledRows {
                             ? Optional.empty()
                             : Optional.of(value(ROW_BYTES.get(random.nextInt(ROW_BYTES.size())))));
         }
-        commit(writes);
+        Timestamp commit = commit(writes, locked);
         record(writes);
+        if (commit != null && states.size() > 1) {
+            State before = states.get(states.size() - 2);
+            aroundCommits.add(new State(new Timestamp(commit.value() - 1), before.rows()));
+            aroundCommits.add(new State(commit, states.getLast().rows()));
+        }
     }
 
     /// Adds enough new rows for a file, by a bulk load or a transaction.
@@ -95,7 +134,7 @@ final class ModelledRows {
         if (!isLoad
                 || !Objects.equals(
                         attempt(node -> node.transactions().loader().load(page) == null), true)) {
-            commit(writes);
+            commit(writes, List.of());
         }
         record(writes);
     }
@@ -179,25 +218,37 @@ final class ModelledRows {
     }
 
     /// Repeats the same writes until they are acknowledged, so that unknown outcomes do not matter.
-    private void commit(SortedMap<ByteSlice, Optional<ByteSlice>> writes) {
-        retry(node -> {
-            Transaction writer =
-                    node.transactions()
-                            .begin(Statements.KINDS.get(random.nextInt(Statements.KINDS.size())));
-            try {
-                Statements.run(
-                        writer,
-                        () ->
-                                writes.forEach((key, value) ->
-                                        value.ifPresentOrElse(
-                                                row -> writer.put(key, row),
-                                                () -> writer.delete(key))));
-                return writer.commit(Timestamp.MAX);
-            } catch (QuorateException error) {
-                writer.rollback();
-                throw error;
-            }
-        });
+    /// Returns the commit timestamp, or null if an earlier attempt may have committed too.
+    private @Nullable Timestamp commit(
+            SortedMap<ByteSlice, Optional<ByteSlice>> writes, List<ByteSlice> locked) {
+        AtomicInteger attempts = new AtomicInteger();
+        Timestamp commit =
+                retry(node -> {
+                    attempts.incrementAndGet();
+                    Transaction writer =
+                            node.transactions()
+                                    .begin(
+                                            Statements.KINDS.get(
+                                                    random.nextInt(Statements.KINDS.size())));
+                    try {
+                        Statements.run(
+                                writer,
+                                () -> {
+                                    if (!locked.isEmpty()) {
+                                        writer.lock(locked, WaitPolicy.WAIT);
+                                    }
+                                    writes.forEach((key, value) ->
+                                            value.ifPresentOrElse(
+                                                    row -> writer.put(key, row),
+                                                    () -> writer.delete(key)));
+                                });
+                        return writer.commit(Timestamp.MAX);
+                    } catch (QuorateException error) {
+                        writer.rollback();
+                        throw error;
+                    }
+                });
+        return attempts.get() == 1 ? commit : null;
     }
 
     private void record(SortedMap<ByteSlice, Optional<ByteSlice>> writes) {
