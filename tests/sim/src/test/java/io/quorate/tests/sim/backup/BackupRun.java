@@ -28,6 +28,7 @@ final class BackupRun {
     private static final int ACCOUNTS = 12;
     private static final int TELLERS = 2;
     private static final int RESTORES = 2;
+    private static final String SWEPT = "quorate_region_swept_versions_total";
 
     private final BackupCluster source;
     private final Path directory;
@@ -84,8 +85,13 @@ CREATE TABLE ledger (number SERIAL PRIMARY KEY, name TEXT UNIQUE, payer INT, pay
             source.world.env().tasks().start("teller", this::transfer);
         }
         Tasks.Task changer = source.world.env().tasks().start("changer", this::change);
-        while (backups.size() < 3 || covered().size() < 5) {
+        // An incremental backup must also follow the deletion of history beside its own.
+        boolean hasFollowedExpiry = false;
+        while (backups.size() < 3 || covered().size() < 5 || !hasFollowedExpiry) {
+            assertThat(backups).as("backups before any history expired").hasSizeLessThan(50);
+            long expired = source.counted(SWEPT);
             source.sleep(Duration.ofMillis(random.between(500, 5_000)));
+            hasFollowedExpiry |= !backups.isEmpty() && source.counted(SWEPT) > expired;
             backups.add(source.backup(directory, !backups.isEmpty(), Duration.ofHours(1)));
         }
         isOver = true;

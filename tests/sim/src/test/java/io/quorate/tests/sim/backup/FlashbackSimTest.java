@@ -12,8 +12,12 @@ import io.quorate.sql.QuorateSql;
 import io.quorate.testing.Scaled;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SeedRunner;
+import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +25,8 @@ import org.junit.jupiter.api.Test;
 @Scaled
 class FlashbackSimTest {
     private static final int ROUNDS = 6;
+    private static final String ROWS = "SELECT k, md5(v) FROM %s ORDER BY k";
+    private static final String SWEPT = "quorate_region_swept_versions_total";
 
     /// A table that is dropped by itself, with its schema or with its database.
     private record Victim(String kind, String name) {
@@ -56,6 +62,69 @@ class FlashbackSimTest {
                         cluster.client(() -> run(cluster, seed % 2 == 0));
                     }
                 });
+    }
+
+    /// The history window is one second, and the table changes ten times in it.
+    @Test
+    void thePastIsExactOrRefusedWhileGenerationsExpire() {
+        new SeedRunner(1, 20)
+                .run(seed -> {
+                    try (BackupCluster cluster = new BackupCluster(seed, 0)) {
+                        cluster.client(() -> readAndRestoreThePast(cluster));
+                    }
+                });
+    }
+
+    private static boolean readAndRestoreThePast(BackupCluster cluster) {
+        SimRandom random = cluster.world.random("past");
+        cluster.sql("CREATE TABLE t (k int PRIMARY KEY, v text); CREATE INDEX ON t (length(v))");
+        NavigableMap<Timestamp, List<String>> past = new TreeMap<>();
+        int flashbacks = 0;
+        int refusals = 0;
+        for (int step = 0; step < 40 || flashbacks == 0 || refusals == 0; step++) {
+            assertThat(step).as("steps with %d flashbacks", flashbacks).isLessThan(200);
+            cluster.sql(
+                    "DELETE FROM t WHERE k %% 4 = %d; INSERT INTO t SELECT n, repeat('%d,', n * n * 50) FROM generate_series(%d, 12, 3) n ON CONFLICT (k) DO UPDATE SET v = excluded.v"
+                            .formatted(random.nextInt(4), step, random.nextInt(6)));
+            past.put(cluster.now(), cluster.sql(ROWS.formatted("t")));
+            cluster.sleep(Duration.ofMillis(100));
+            // The oldest state that can still be read needs the oldest generation.
+            while (!reads(cluster, past.firstEntry())) {
+                assertThat(cluster.now().millis() - past.pollFirstEntry().getKey().millis())
+                        .isGreaterThanOrEqualTo(1_000);
+                refusals++;
+            }
+            if (step % 10 == 9 && cluster.counted(SWEPT) > 0) {
+                flashbacks += copies(cluster, past.firstEntry()) ? 1 : 0;
+            }
+        }
+        assertThat(cluster.sql("ADMIN CHECK TABLE t")).isEmpty();
+        return true;
+    }
+
+    /// Compares the rows at a past time with those that were recorded. Returns false if that time is too old.
+    private static boolean reads(BackupCluster cluster, Map.Entry<Timestamp, List<String>> state) {
+        String table = "t AS OF SYSTEM TIME '%d'".formatted(state.getKey().value());
+        return isInTime(
+                () -> assertThat(cluster.sql(ROWS.formatted(table))).isEqualTo(state.getValue()));
+    }
+
+    /// As [#reads], for a copy of the table that FLASHBACK makes.
+    private static boolean copies(BackupCluster cluster, Map.Entry<Timestamp, List<String>> state) {
+        String script =
+                "FLASHBACK TABLE t AS OF SYSTEM TIME '%d' RENAME TO old; %s; DROP TABLE old"
+                        .formatted(state.getKey().value(), ROWS.formatted("old"));
+        return isInTime(() -> assertThat(cluster.sql(script)).isEqualTo(state.getValue()));
+    }
+
+    private static boolean isInTime(Runnable work) {
+        try {
+            work.run();
+            return true;
+        } catch (QuorateException error) {
+            assertThat(error.code()).as("%s", error).isEqualTo(ErrorCode.SNAPSHOT_TOO_OLD);
+            return false;
+        }
     }
 
     private static boolean run(BackupCluster cluster, boolean hasFaults) {

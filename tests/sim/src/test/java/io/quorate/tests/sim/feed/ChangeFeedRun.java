@@ -37,6 +37,7 @@ import java.util.TreeMap;
 /// A consumer creates a slot beside running writers, copies the tables at its snapshot and follows it, on any node and
 /// across faults, splits and garbage collection. Its copy must balance after each transaction and end equal to the tables.
 final class ChangeFeedRun {
+    private static final String SWEPT = "quorate_region_swept_versions_total";
 
     private static final List<FaultKind> FAULTS =
             List.of(
@@ -131,6 +132,9 @@ final class ChangeFeedRun {
                             while (!faults.over() || changes < FeedWorkload.KINDS) {
                                 attempt(this::followAWhile);
                                 world.env().tasks().sleepNanos(random.between(1, 2_500_000_000L));
+                            }
+                            if (flaw == Flaw.NONE) {
+                                followUntilHistoryExpires();
                             }
                             isWriting = false;
                             writers.forEach(Tasks.Task::join);
@@ -244,6 +248,16 @@ final class ChangeFeedRun {
             tables.put((String) table[0], rows);
         }
         return tables;
+    }
+
+    /// Faults hold garbage collection back, so a run need not have dropped a generation so far.
+    private void followUntilHistoryExpires() {
+        long expired = gateways.everCounted(SWEPT);
+        while (gateways.everCounted(SWEPT) == expired) {
+            attempt(this::followAWhile);
+            world.env().tasks().sleepNanos(random.between(1, 1_000_000_000L));
+        }
+        attempt(this::followAWhile);
     }
 
     private boolean followAWhile(Cluster.Node node, SqlConversation sql) {

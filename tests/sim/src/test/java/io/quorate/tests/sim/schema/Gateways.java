@@ -71,7 +71,7 @@ public final class Gateways {
         assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
     }
 
-    long everCounted(String metric) {
+    public long everCounted(String metric) {
         return cluster.everCounted(metric);
     }
 
