@@ -37,4 +37,10 @@ public final class ShortValue {
     static @Nullable ByteSlice read(ByteReader in) {
         return in.getBoolean() ? in.getBytes() : null;
     }
+
+    /// Returns whether a store may have a copy in DEFAULT of the value inside a replaced version. A
+    /// version that a log entry carried has its value inside, wherever this store kept that.
+    public static boolean mayAlsoBeInDefault(ByteSlice inline) {
+        return !fits(inline) && inline.length() <= REPLACED_BYTES_MAX;
+    }
 }

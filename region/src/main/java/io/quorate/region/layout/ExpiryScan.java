@@ -100,12 +100,9 @@ final class ExpiryScan {
         }
     }
 
-    /// A version that a log entry carried has its value inside, even if this store kept that in
-    /// DEFAULT.
     private static boolean mayHaveLongValue(ByteSlice put) {
         ByteSlice inline = WriteRecord.inlineValue(put, 0);
-        return inline == null
-                || (!ShortValue.fits(inline) && inline.length() <= ShortValue.REPLACED_BYTES_MAX);
+        return inline == null || ShortValue.mayAlsoBeInDefault(inline);
     }
 
     private void examineValue(ByteSlice versionKey, ByteSlice put) {

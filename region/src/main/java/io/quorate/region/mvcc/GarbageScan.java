@@ -6,6 +6,7 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.ShortValue;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.region.layout.NewestSection;
@@ -195,13 +196,18 @@ public final class GarbageScan {
                 if (seen) {
                     deleteRecord(key, value);
                     oldestPutBytes = (long) key.length() + value.length();
-                    if (record.shortValue() == null) {
+                    if (mayHaveLongValue(record.shortValue())) {
                         deleteValue(VersionKey.withTimestamp(prefix, record.start()));
                     }
                 }
                 seen = true;
             }
         }
+    }
+
+    /// Only a store that is converting still sweeps when its leaders send longer replaced versions.
+    private boolean mayHaveLongValue(@Nullable ByteSlice inline) {
+        return inline == null || (snapshot.isConverting() && ShortValue.mayAlsoBeInDefault(inline));
     }
 
     private void deleteRecord(ByteSlice key, ByteSlice record) {

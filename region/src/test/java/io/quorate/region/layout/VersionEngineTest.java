@@ -153,23 +153,27 @@ class VersionEngineTest {
         Run run = new Run(1);
         run.engine.convert(1);
         run.engine.beginGeneration(Timestamp.ZERO);
-        WriteRecord first = run.add(key(5), Kind.PUT, 300);
-        Timestamp commit = VersionKey.timestamp(run.model.firstKey());
-        try (BulkLoad load = run.engine.bulkLoad()) {
-            load.put(Family.DEFAULT, VersionKey.encode(key(5), first.start()), first.shortValue());
-            load.put(Family.WRITE, run.model.firstKey(), Run.logged(first).encode());
-            load.finish();
-        }
-        WriteRecord second = run.add(key(5), Kind.PUT, 0);
-        EngineBatch update = new EngineBatch();
-        update.put(Family.WRITE, run.model.firstKey(), second.encode());
-
-        run.engine.write(
-                List.of(
-                        new KeyedWrites(
-                                update, List.of(NewestSection.entry(commit, first.encode())))));
+        replaceByACarriedVersion(run);
 
         run.check();
+        run.checkNothingLeaks();
+    }
+
+    /// A store that still converts its rows sweeps them, while its leader may use generations.
+    @Test
+    void aSweptCarriedVersionLeaksNoValue() {
+        Run run = new Run(1);
+        run.commit(key(6), Kind.PUT);
+        run.commit(key(7), Kind.PUT);
+        run.engine.convert(1);
+        replaceByACarriedVersion(run);
+
+        run.safePoint = new Timestamp(run.time);
+        try (VersionSnapshot now = run.engine.snapshot()) {
+            run.engine.write(
+                    GarbageScan.page(now, KeyRange.ALL, run.safePoint, 99, null).garbage());
+        }
+
         run.checkNothingLeaks();
     }
 
@@ -269,6 +273,24 @@ class VersionEngineTest {
         }
 
         run.checkNothingLeaks();
+    }
+
+    private static void replaceByACarriedVersion(Run run) {
+        WriteRecord first = run.add(key(5), Kind.PUT, 300);
+        Timestamp commit = VersionKey.timestamp(run.model.firstKey());
+        try (BulkLoad load = run.engine.bulkLoad()) {
+            load.put(Family.DEFAULT, VersionKey.encode(key(5), first.start()), first.shortValue());
+            load.put(Family.WRITE, run.model.firstKey(), Run.logged(first).encode());
+            load.finish();
+        }
+        WriteRecord second = run.add(key(5), Kind.PUT, 0);
+        EngineBatch update = new EngineBatch();
+        update.put(Family.WRITE, run.model.firstKey(), second.encode());
+
+        run.engine.write(
+                List.of(
+                        new KeyedWrites(
+                                update, List.of(NewestSection.entry(commit, first.encode())))));
     }
 
     /// Runs of zeros, which begin each other and resemble the section's prefix, and ordinary keys.
