@@ -43,6 +43,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares the engine with one sorted map of all records, under writes, steps of the conversion, files, sweeps, generations,
 /// copies and crashes.
@@ -104,6 +105,31 @@ class VersionEngineTest {
         }
     }
 
+    /// The leader has collected the deleted row, so its lock record says that the key never changed.
+    /// This store lags, and a faster region has raised the bound of its older generation.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLockOfACollectedRowRevealsNoOlderVersion(boolean isInFirstGeneration) {
+        Run run = new Run(1);
+        run.engine.convert(1);
+        if (!isInFirstGeneration) {
+            run.engine.beginGeneration(Timestamp.ZERO);
+        }
+        run.commit(key(5), Kind.PUT);
+        run.commit(key(5), Kind.PUT);
+        run.engine.beginGeneration(new Timestamp(1_000));
+        run.commit(key(5), Kind.DELETE);
+        WriteRecord lock = run.add(key(5), Kind.LOCK, 0).withLastChange(Timestamp.ZERO);
+        run.put(Family.WRITE, run.model.firstKey(), lock.encode());
+        Timestamp read = new Timestamp(run.time);
+        run.commit(key(5), Kind.PUT);
+
+        try (VersionSnapshot now = run.engine.snapshot();
+                MvccReader reader = new MvccReader(now, KeyRange.ALL)) {
+            assertThat(reader.valueAt(key(5), read)).isNull();
+        }
+    }
+
     /// The piece of a large batch is written ahead, and a crash loses the rest.
     @Test
     void aCopyOfALiveVersionExpiresWithoutItsValue() {
@@ -127,23 +153,27 @@ class VersionEngineTest {
         Run run = new Run(1);
         run.engine.convert(1);
         run.engine.beginGeneration(Timestamp.ZERO);
-        WriteRecord first = run.add(key(5), Kind.PUT, 300);
-        Timestamp commit = VersionKey.timestamp(run.model.firstKey());
-        try (BulkLoad load = run.engine.bulkLoad()) {
-            load.put(Family.DEFAULT, VersionKey.encode(key(5), first.start()), first.shortValue());
-            load.put(Family.WRITE, run.model.firstKey(), Run.logged(first).encode());
-            load.finish();
-        }
-        WriteRecord second = run.add(key(5), Kind.PUT, 0);
-        EngineBatch update = new EngineBatch();
-        update.put(Family.WRITE, run.model.firstKey(), second.encode());
-
-        run.engine.write(
-                List.of(
-                        new KeyedWrites(
-                                update, List.of(NewestSection.entry(commit, first.encode())))));
+        replaceByACarriedVersion(run);
 
         run.check();
+        run.checkNothingLeaks();
+    }
+
+    /// A store that still converts its rows sweeps them, while its leader may use generations.
+    @Test
+    void aSweptCarriedVersionLeaksNoValue() {
+        Run run = new Run(1);
+        run.commit(key(6), Kind.PUT);
+        run.commit(key(7), Kind.PUT);
+        run.engine.convert(1);
+        replaceByACarriedVersion(run);
+
+        run.safePoint = new Timestamp(run.time);
+        try (VersionSnapshot now = run.engine.snapshot()) {
+            run.engine.write(
+                    GarbageScan.page(now, KeyRange.ALL, run.safePoint, 99, null).garbage());
+        }
+
         run.checkNothingLeaks();
     }
 
@@ -245,6 +275,24 @@ class VersionEngineTest {
         run.checkNothingLeaks();
     }
 
+    private static void replaceByACarriedVersion(Run run) {
+        WriteRecord first = run.add(key(5), Kind.PUT, 300);
+        Timestamp commit = VersionKey.timestamp(run.model.firstKey());
+        try (BulkLoad load = run.engine.bulkLoad()) {
+            load.put(Family.DEFAULT, VersionKey.encode(key(5), first.start()), first.shortValue());
+            load.put(Family.WRITE, run.model.firstKey(), Run.logged(first).encode());
+            load.finish();
+        }
+        WriteRecord second = run.add(key(5), Kind.PUT, 0);
+        EngineBatch update = new EngineBatch();
+        update.put(Family.WRITE, run.model.firstKey(), second.encode());
+
+        run.engine.write(
+                List.of(
+                        new KeyedWrites(
+                                update, List.of(NewestSection.entry(commit, first.encode())))));
+    }
+
     /// Runs of zeros, which begin each other and resemble the section's prefix, and ordinary keys.
     private static ByteSlice key(int number) {
         return number < 4
@@ -338,6 +386,11 @@ class VersionEngineTest {
             EngineBatch batch = new EngineBatch();
             batch.put(family, key, value);
             apply(() -> engine.write(batch));
+        }
+
+        void commit(ByteSlice key, Kind kind) {
+            WriteRecord record = add(key, kind, 0);
+            put(Family.WRITE, VersionKey.encode(key, new Timestamp(time - 1)), record.encode());
         }
 
         void apply(Runnable entry) {
