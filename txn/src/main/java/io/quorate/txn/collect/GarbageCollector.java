@@ -246,9 +246,8 @@ public final class GarbageCollector implements GarbageCollection {
         Timestamp last = region.answer().collected();
         long intervalMillis = config.keptMillis() / 2;
         if (ClusterFeature.HISTORY_GENERATIONS.isActive(env)) {
-            // Generations expire later than single versions, so rounds are more frequent. One
-            // record
-            // asks for a round then, which writes to every region: so the last round counts too.
+            // Generations expire later than single versions, so rounds are more frequent.
+            // One record asks for a round, which writes to all regions, so the last round counts.
             last = Timestamp.max(last, collected);
             intervalMillis /= 2;
         }
