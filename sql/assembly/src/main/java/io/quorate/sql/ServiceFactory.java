@@ -176,15 +176,7 @@ record ServiceFactory(
             SchemaManager schemas, ClusterSessions sessions, Jobs jobs, SchemaSessions changes) {
         DrivenJobs driven = new DrivenJobs(env, jobs, meta::nodes, processors);
         return new Backups(
-                env,
-                transactions,
-                oracle,
-                meta,
-                schemas.store(),
-                sessions,
-                regions,
-                changes,
-                driven);
+                env, transactions, oracle, meta, schemas, sessions, regions, changes, driven);
     }
 
     private SystemCatalog systemCatalog(

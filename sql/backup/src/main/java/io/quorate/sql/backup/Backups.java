@@ -16,6 +16,7 @@ import io.quorate.sql.api.BackupService;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
+import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.internal.PartialRestoreWire;
 import io.quorate.sql.internal.backup.JobControl;
 import io.quorate.sql.internal.backup.JobControlWire;
@@ -56,7 +57,7 @@ public final class Backups implements BackupService {
             NodeTransactions transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
-            CatalogStore store,
+            SchemaManager schemas,
             ClusterSessions sessions,
             RegionClient regions,
             SchemaSessions schemaSessions,
@@ -69,8 +70,9 @@ public final class Backups implements BackupService {
         this.oracle = oracle;
         this.regions = regions;
         clock = ClusterClock.of(meta);
+        CatalogStore store = schemas.store();
         planner = new BackupPlanner(transactions, store, meta, regions);
-        restores = new Restores(env, transactions, oracle, meta, store, sessions, regions);
+        restores = new Restores(env, transactions, oracle, meta, schemas, sessions, regions);
         partialRestores =
                 new PartialRestores(env, own, meta, store, schemaSessions, restores, regions);
     }

@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.catalog.store.CatalogVersions;
+import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.internal.backup.JobControl;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.sequence.CounterStore;
@@ -32,6 +33,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +57,7 @@ final class Restores {
     private final OwnTransactions own;
     private final TimestampOracle oracle;
     private final ClusterMeta meta;
+    private final SchemaManager schemas;
     private final CatalogStore store;
     private final ClusterSessions sessions;
     private final Ingester ingester;
@@ -64,14 +67,15 @@ final class Restores {
             NodeTransactions transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
-            CatalogStore store,
+            SchemaManager schemas,
             ClusterSessions sessions,
             RegionClient regions) {
         this.env = env;
         this.own = new OwnTransactions(transactions);
         this.oracle = oracle;
         this.meta = meta;
-        this.store = store;
+        this.schemas = schemas;
+        this.store = schemas.store();
         this.sessions = sessions;
         this.ingester = new Ingester(env, regions);
     }
@@ -82,14 +86,14 @@ final class Restores {
         // A restore that is refused must not move the oracle.
         own.dryRun(transaction -> close(transaction, point));
         moveClockPast(point.at());
-        RestoreState state = own.call(transaction -> close(transaction, point));
+        RestoreState state = changeCatalog(transaction -> close(transaction, point));
         if (state.phase() == Phase.CLOSING) {
             for (long id = meta.allocateIds(1); id < nextId; id = meta.allocateIds(1)) {
                 meta.allocateIds((int) Math.min(nextId - id, Integer.MAX_VALUE));
             }
             awaitCatalogEverywhere();
             endSessions();
-            if (!own.call(transaction -> beginLoading(transaction, point))) {
+            if (!changeCatalog(transaction -> beginLoading(transaction, point))) {
                 awaitCatalogEverywhere();
                 throw notEmpty();
             }
@@ -112,9 +116,9 @@ final class Restores {
     }
 
     void finish(BackupService.Point point, VersionPage catalog) {
-        own.run(transaction -> {
+        changeCatalog(transaction -> {
             if (stateOf(transaction, point).phase() == Phase.FINISHED) {
-                return;
+                return false;
             }
             RestoreState state = loading(transaction, point);
             if (!CatalogImage.isEmpty(transaction)) {
@@ -122,10 +126,16 @@ final class Restores {
             }
             CatalogImage.replace(store, transaction, rowsOf(catalog));
             RestoreState.ROW.write(transaction, state.in(Phase.FINISHED));
+            return true;
         });
         awaitCatalogEverywhere();
         log.info("restore finished at={}", point.at());
         Events.info(env, "restore", "the cluster is restored");
+    }
+
+    /// Commits a transaction that may write a schema version, in its turn among the schema changes.
+    private <T> T changeCatalog(Function<InternalTransaction, T> body) {
+        return schemas.commitRows(own.options(), body);
     }
 
     /// Also shows, before anything is written, that this release can read the catalog.

@@ -152,9 +152,12 @@ final class LockWaiter implements AutoCloseable {
     }
 
     private void checkTimeout(LocalClaim request, List<Blocker> blockers, long waitedNanos) {
+        // A reservation is no session's lock. That of a silent node ends only with its lease.
+        boolean mayBeReserved = request.tag().equals(LockTag.CatalogObject.SCHEMA_VERSION);
         if (timeoutNanos > 0
                 && waitedNanos >= timeoutNanos
-                && (!blockers.isEmpty() || waitedNanos >= UNBLOCKED_NANOS_MIN)) {
+                && (!blockers.isEmpty()
+                        || (!mayBeReserved && waitedNanos >= UNBLOCKED_NANOS_MIN))) {
             throw new QuorateException(
                             ErrorCode.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout")
                     .withDetail(

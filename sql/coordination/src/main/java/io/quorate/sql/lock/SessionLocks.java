@@ -657,6 +657,22 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         }
     }
 
+    /// Returns the last timestamp at which a commit may rely on one lock of the session, and renews
+    /// its lease if little is left. Throws if that finds the lock lost.
+    public Timestamp commitLimitUnder(LockTag tag, TableLockMode mode) {
+        LocalClaim claim = Check.present(holds.get(new Key(tag, mode)), "it is locked").claim;
+        return limitOf(
+                fenceOf(claim),
+                claim.lease(),
+                cluster.oracle().lastSeen().millis() + COMMIT_MARGIN_MILLIS);
+    }
+
+    /// Whether the session has taken the lock under a lease that has since been revoked.
+    public boolean hasLost(LockTag tag, TableLockMode mode) {
+        Hold hold = holds.get(new Key(tag, mode));
+        return hold != null && hold.claim.lease().isLost();
+    }
+
     /// A commit asks again only when the last answer was too early, so each answer is later than the one before.
     private Timestamp extendCommitLimit() {
         requireHeld();

@@ -39,7 +39,10 @@ public sealed interface LockTag {
     record Relation(long oid) implements LockTag {}
 
     @Tag(2)
-    record CatalogObject(String name) implements LockTag {}
+    record CatalogObject(String name) implements LockTag {
+        /// Makes the commits of schema versions take turns. It is the lock that nodes reserve.
+        public static final CatalogObject SCHEMA_VERSION = new CatalogObject("schema version");
+    }
 
     /// @param isPair whether the key was given as two integers, which names another lock than the same 64 bits
     @Tag(3)

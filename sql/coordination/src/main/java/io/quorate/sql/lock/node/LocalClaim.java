@@ -22,6 +22,9 @@ public final class LocalClaim {
 
     long requestedMillis;
 
+    /// When a reservation was granted or last put back, by the node's boot clock.
+    long idleSinceNanos;
+
     private final LockTag tag;
     private final TableLockMode mode;
     private final LockLease lease;

@@ -46,6 +46,9 @@ public final class LockClient {
     /// An unused advisory lease is given up, so that the node's death delays nobody.
     private static final long IDLE_NANOS = 10_000 * NANOS_PER_MILLI;
 
+    /// An idle reservation is given up after this time, or at most twice as much, for the same reason.
+    private static final long RESERVATION_NANOS = 25 * NANOS_PER_MILLI;
+
     private final Env env;
     private final LockSpace space;
     private final Function<LockSync, LockSync.Reply> host;
@@ -65,7 +68,9 @@ public final class LockClient {
         /// The host has news, which only a report can fetch.
         FETCH,
         /// The node has changes for the host, unless a session has reported them meanwhile.
-        SEND
+        SEND,
+        /// The node has a reservation, which has to expire.
+        RESERVED
     }
 
     /// @param host sends a report; no answer counts as [LockSync.Reply.NotHost]
@@ -129,7 +134,7 @@ public final class LockClient {
     }
 
     /// Lets the next report try to reserve an exclusive lock for this node's sessions. Their
-    /// requests for it then need no report, until another request makes the host recall it.
+    /// requests for it then need no report, until it expires or the host recalls it.
     public void reserve(LockTag.CatalogObject tag) {
         claims.reserve(tag);
     }
@@ -329,6 +334,9 @@ public final class LockClient {
         }
         if (isAnswered) {
             sendChangesSoon();
+            if (claims.hasReservations()) {
+                wakeups.post(Wakeup.RESERVED);
+            }
         }
         return isAnswered;
     }
@@ -350,12 +358,25 @@ public final class LockClient {
     /// Returns at the deadline, or earlier if there is something to fetch or to send.
     private void awaitNextReport(long deadlineNanos) {
         List<Wakeup> woken = new ArrayList<>();
-        do {
+        boolean isDue = false;
+        while (!isDue) {
             woken.clear();
-            wakeups.drain(env, woken, Integer.MAX_VALUE, deadlineNanos - env.clock().nanos());
+            boolean isReserving = claims.hasReservations();
+            long leftNanos = deadlineNanos - env.clock().nanos();
+            wakeups.drain(
+                    env,
+                    woken,
+                    Integer.MAX_VALUE,
+                    isReserving ? Math.min(leftNanos, RESERVATION_NANOS) : leftNanos);
             // The report in flight may carry the changes.
             lastRound().await();
-        } while (!woken.isEmpty() && !woken.contains(Wakeup.FETCH) && !hasChanges());
+            boolean hasEnded = isReserving && !claims.expireReservations(RESERVATION_NANOS);
+            boolean maySend = hasEnded || woken.contains(Wakeup.SEND);
+            isDue =
+                    woken.contains(Wakeup.FETCH)
+                            || (maySend && hasChanges())
+                            || env.clock().nanos() - deadlineNanos >= 0;
+        }
     }
 
     private void renew() {

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A *reservation* is an exclusive claim that the host knows as the node's. Sessions take it and put
 /// it back without a report. When the host recalls it, an idle one is dropped, and one in use
-/// becomes an ordinary claim of its session, so that the deadlock detector sees it.
+/// becomes an ordinary claim of its session, so that the deadlock detector sees it. A dead node
+/// answers no recall, so an idle reservation is kept only for a moment.
 final class NodeClaims {
     /// Bounds the host's memory and the size of a report.
     private static final int REQUESTS_MAX = 100_000;
@@ -226,18 +227,38 @@ final class NodeClaims {
             boolean isReservation = claim.equals(reservations.get(claim.tag()));
             if (isReservation) {
                 claim.owner = NOBODY;
+                claim.idleSinceNanos = clock.bootNanos();
             }
             return isReservation;
         });
     }
 
-    /// Drops an idle reservation. The next report is soon enough, since the host can recall it.
+    /// Drops an idle reservation.
     void unreserve(LockTag tag) {
         run(() -> {
             LocalClaim reserved = idleReservation(tag);
             if (reserved != null) {
-                dropQuietly(reserved);
+                drop(reserved);
             }
+        });
+    }
+
+    boolean hasReservations() {
+        return peek(() -> !reservations.isEmpty());
+    }
+
+    /// Drops the granted reservations that have been idle for at least this long. Returns whether
+    /// any reservation is left.
+    boolean expireReservations(long idleNanos) {
+        return get(() -> {
+            for (LocalClaim reserved : List.copyOf(reservations.values())) {
+                if (NOBODY.equals(reserved.owner)
+                        && reserved.state == Claim.State.HELD
+                        && clock.bootNanos() - reserved.idleSinceNanos >= idleNanos) {
+                    drop(reserved);
+                }
+            }
+            return !reservations.isEmpty();
         });
     }
 
@@ -588,6 +609,7 @@ final class NodeClaims {
         }
         if (decision.isGranted() && claim.state != Claim.State.OBSERVING) {
             claim.state = Claim.State.HELD;
+            claim.idleSinceNanos = clock.bootNanos();
             undecided--;
             dirty.add(claim.tag());
         } else {

@@ -32,6 +32,7 @@ import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -197,6 +198,14 @@ public final class SchemaManager {
     public void inBackground(Consumer<SchemaPublisher> work) {
         try (SessionLocks locks = backgroundLocks.get()) {
             work.accept(new SchemaPublisher(this, locks, () -> 0));
+        }
+    }
+
+    /// As [SchemaPublisher#commitRows], without a session.
+    public <T> T commitRows(TransactionOptions options, Function<InternalTransaction, T> body) {
+        try (SessionLocks locks = backgroundLocks.get()) {
+            return new SchemaPublisher(this, locks, () -> 0)
+                    .commitRows(() -> transactions.begin(options), body);
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /// Commits schema versions for one session or background task, one after the other in the cluster.
 ///
@@ -28,8 +29,7 @@ import java.util.function.LongSupplier;
 /// That row is also the check of a version that was [taken for the newest][SchemaManager#catchUp]
 /// without a read.
 public final class SchemaPublisher {
-    private static final LockTag.CatalogObject VERSION =
-            new LockTag.CatalogObject("schema version");
+    private static final LockTag.CatalogObject VERSION = LockTag.CatalogObject.SCHEMA_VERSION;
 
     /// Other commits and idle nodes need a moment, which a short lock_timeout must not count.
     private static final long WAIT_NANOS_MIN = 1_000_000_000L;
@@ -51,7 +51,7 @@ public final class SchemaPublisher {
     }
 
     /// Changes the newest catalog in a transaction of its own, and returns once all nodes work with the
-    /// result. The change takes no locks on objects.
+    /// result. The change takes no locks on objects, and runs again if the version lock was lost.
     public Catalog publish(Consumer<CatalogOverlay> change) {
         return publish(manager::readNewest, change);
     }
@@ -108,25 +108,27 @@ public final class SchemaPublisher {
         return table.writesBlocked() && table.blockedIn() == blocks.getOrDefault(table.oid(), 0L);
     }
 
+    /// Commits what a transaction writes, which may be the next version as stored rows. Does not
+    /// announce that version. The body runs again if the version lock was lost.
+    <T> T commitRows(Supplier<InternalTransaction> begin, Function<InternalTransaction, T> body) {
+        return underVersionLock(
+                begin,
+                transaction -> {
+                    T result = body.apply(transaction);
+                    if (transaction.hasWrites()) {
+                        commit(transaction, manager.store().version(transaction));
+                    }
+                    return result;
+                });
+    }
+
     /// @param base finds the newest version under the version lock
     private Catalog commit(
             Function<InternalTransaction, Newest> base, Consumer<CatalogOverlay> change) {
-        lockVersion();
-        InternalTransaction transaction = manager.beginOptimistic();
         try {
-            Newest newest = base.apply(transaction);
-            CatalogOverlay overlay = new CatalogOverlay(manager.store(), newest.catalog());
-            change.accept(overlay);
-            if (overlay.isEmpty()) {
-                return overlay.base();
-            }
-            awaitEveryoneAt(overlay.base().version());
-            NewVersion result =
-                    overlay.writeTo(transaction, newest, manager.env().clusterVersion());
-            Timestamp commit = commit(transaction, result);
-            SchemaEvents.recordIndexes(manager.env(), overlay.base(), result.catalog());
-            manager.spread(result, commit);
-            return result.catalog();
+            return underVersionLock(
+                    manager::beginOptimistic,
+                    transaction -> commit(transaction, base.apply(transaction), change));
         } catch (QuorateException failed) {
             // The client's own transaction is not in doubt, whatever became of this one.
             throw failed.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN
@@ -135,21 +137,57 @@ public final class SchemaPublisher {
                             "the catalog did not answer during a schema change",
                             failed)
                     : failed;
-        } finally {
-            transaction.rollback();
-            unlockVersion();
         }
     }
 
-    /// Commits a version, and tells the next holder of the version lock how that went.
-    private Timestamp commit(InternalTransaction transaction, NewVersion version) {
+    private Catalog commit(
+            InternalTransaction transaction, Newest newest, Consumer<CatalogOverlay> change) {
+        CatalogOverlay overlay = new CatalogOverlay(manager.store(), newest.catalog());
+        change.accept(overlay);
+        if (overlay.isEmpty()) {
+            return overlay.base();
+        }
+        awaitEveryoneAt(overlay.base().version());
+        NewVersion result = overlay.writeTo(transaction, newest, manager.env().clusterVersion());
+        Timestamp commit = commit(transaction, result.catalog().version());
+        SchemaEvents.recordIndexes(manager.env(), overlay.base(), result.catalog());
+        manager.spread(result, commit);
+        return result.catalog();
+    }
+
+    /// Commits a version, and tells the next holder of the version lock how that went. It commits
+    /// within the lock's lease, since the hint covers no later commit of a node that falls silent.
+    private Timestamp commit(InternalTransaction transaction, long version) {
         try {
-            Timestamp commit = transaction.commit(Timestamp.MAX);
-            locks.noteSchema(SchemaHint.committed(version.catalog().version()));
+            Timestamp commit =
+                    transaction.commit(
+                            () -> locks.commitLimitUnder(VERSION, TableLockMode.EXCLUSIVE));
+            locks.noteSchema(SchemaHint.committed(version));
             return commit;
         } catch (QuorateException failed) {
             locks.noteFailedSchemaCommit();
             throw failed;
+        }
+    }
+
+    /// Runs a new transaction under the version lock, and again if it failed and the lock was lost.
+    private <T> T underVersionLock(
+            Supplier<InternalTransaction> begin, Function<InternalTransaction, T> attempt) {
+        while (true) {
+            lockVersion();
+            InternalTransaction transaction = begin.get();
+            try {
+                return attempt.apply(transaction);
+            } catch (QuorateException failed) {
+                if (failed.code() != ErrorCode.SERIALIZATION_FAILURE
+                        || !locks.hasLost(VERSION, TableLockMode.EXCLUSIVE)) {
+                    throw failed;
+                }
+            } finally {
+                transaction.rollback();
+                unlockVersion();
+            }
+            Cancellation.check();
         }
     }
 

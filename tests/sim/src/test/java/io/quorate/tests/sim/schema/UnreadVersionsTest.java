@@ -7,7 +7,11 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.GroupId;
+import io.quorate.region.api.VersionPage;
+import io.quorate.sim.LinkQuality;
+import io.quorate.sql.api.BackupService;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.store.CatalogEdits;
 import io.quorate.sql.catalog.store.CatalogImage;
@@ -21,9 +25,12 @@ import io.quorate.txn.internal.InternalTransaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A schema change takes its node's catalog for the newest unless the lock service knows better. It
@@ -31,6 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class UnreadVersionsTest {
     /// Less than the pause between two of a node's reads of the catalog, or renewals of its locks.
     private static final Duration NO_POLL = Duration.ofMillis(200);
+
+    private static final String LOCK_REQUESTS = "quorate_sql_lock_requests_total";
 
     private static final String COLUMNS =
             "SELECT attname FROM pg_attribute WHERE attrelid = 't'::regclass AND attnum > 0 ORDER BY attnum";
@@ -86,7 +95,75 @@ final class UnreadVersionsTest {
         assertThat(second.query("TABLE u; " + COLUMNS)).isEqualTo("id a");
     }
 
-    /// A restore writes its versions in this way.
+    @Test
+    void aChangeFollowsTheVersionWithWhichARestoreBegins() {
+        Scenario.Connection session = connectAwayFromLeaders(2);
+        awaitPoll();
+        Promise<String> restore = new Promise<>();
+        scenario.cluster()
+                .node(new NodeId(1))
+                .env()
+                .tasks()
+                .start("restore", () -> restore.complete(beginRestore()));
+        scenario.world.runFor(Duration.ofMillis(50));
+
+        assertThat(session.query("CREATE TABLE u ()")).isEmpty();
+        session.disconnect();
+        assertThat(scenario.promptly(restore)).contains("the cluster is not empty");
+    }
+
+    /// The node is paused between its request for the version lock and its commit.
+    @ParameterizedTest
+    @CsvSource({"ALTER TABLE t ADD a int, 2", "ANALYZE t, 1"})
+    void aChangeFollowsAVersionWhoseNodeHadLostItsLocks(String statement, int lockRequests) {
+        Scenario.Connection late = start(2);
+        Scenario.Connection other = scenario.connect(3);
+        other.run("INSERT INTO t VALUES (1); CREATE TABLE idle ()");
+        awaitPoll();
+        long requests = scenario.metric(2, LOCK_REQUESTS) + lockRequests;
+        Promise<String> overdue = late.start(statement);
+        assertThat(
+                        scenario.world.runUntil(
+                                () -> scenario.metric(2, LOCK_REQUESTS) == requests, NO_POLL))
+                .isTrue();
+        scenario.machine(2).pause();
+        other.run("BEGIN; LOCK idle; COMMIT");
+        scenario.world.runFor(Duration.ofSeconds(1));
+        awaitPoll();
+        scenario.world.network().cut(new NodeId(2), new NodeId(3));
+        scenario.machine(2).resume();
+        scenario.world.runFor(Duration.ofMillis(50));
+
+        assertThat(scenario.within(Duration.ofSeconds(10), other.start("CREATE TABLE u ()")))
+                .isEmpty();
+        scenario.world.network().heal();
+        String outcome = scenario.promptly(overdue);
+        if (statement.startsWith("ALTER")) {
+            assertThat(outcome).as("it has lost its table too").isEqualTo("ERROR 40001");
+        } else {
+            assertThat(outcome).isEmpty();
+            assertThat(other.query("SELECT attname FROM pg_stats WHERE tablename = 't'"))
+                    .isEqualTo("id");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lock_timeout = 50, 0", "statement_timeout = 1000, 60"})
+    void theOpenChangeOfADeadNodeCausesNoTimeout(String setting, int idleMillis) {
+        Scenario.Connection open = start(2);
+        Scenario.Connection other = scenario.connect(3);
+        other.run("SET " + setting);
+        awaitPoll();
+        open.run("BEGIN; CREATE TABLE lost ()");
+        scenario.world.runFor(Duration.ofMillis(idleMillis));
+        scenario.machine(2).kill();
+
+        assertThat(scenario.within(Duration.ofSeconds(10), other.start("CREATE TABLE u ()")))
+                .isEmpty();
+        assertThat(scenario.connect(1).query("TABLE u")).isEmpty();
+    }
+
+    /// No part of the product writes a version in this way.
     @Test
     void aVersionThatBypassedTheLockIsNotOverwritten() {
         Scenario.Connection session = start(2);
@@ -118,15 +195,56 @@ final class UnreadVersionsTest {
         Scenario.Connection first = start(2);
         Scenario.Connection second = scenario.connect(3);
         second.run("CREATE TABLE u (id int PRIMARY KEY); INSERT INTO u VALUES (1)");
-        first.run("BEGIN; ALTER TABLE t ADD a int");
         second.run("BEGIN; UPDATE u SET id = 2; CREATE TABLE w ()");
-        Promise<String> waiting = first.startBlocked("DELETE FROM u; COMMIT");
         awaitPoll();
+        first.run("BEGIN; ALTER TABLE t ADD a int");
+        Promise<String> waiting = first.start("DELETE FROM u; COMMIT");
+        scenario.world.runFor(Duration.ofMillis(5));
         scenario.world.network().loseMessages(LockNews.class::isInstance);
 
         assertThat(scenario.promptly(second.start("COMMIT"))).isEmpty();
         assertThat(scenario.promptly(waiting)).isEmpty();
         assertThat(second.query("TABLE w; " + COLUMNS)).isEqualTo("id a");
+    }
+
+    /// Messages overtake each other, some arrive twice, a third of the host's news is lost, and the
+    /// host moves. Each node changes one shared table, writes to it, and races for a name.
+    @Test
+    void changesOnAllNodesCommitWhateverBecomesOfTheNews() {
+        start(2);
+        scenario.world
+                .network()
+                .quality(new LinkQuality(50_000, 3_000_000, 0, 0.3, 0.02, 80_000_000));
+        AtomicInteger news = new AtomicInteger();
+        scenario.world
+                .network()
+                .loseMessages(each -> each instanceof LockNews && news.incrementAndGet() % 3 == 0);
+        List<Scenario.Connection> sessions =
+                IntStream.range(0, 6).mapToObj(each -> scenario.connect(1 + each % 3)).toList();
+        int rounds = 9;
+        for (int round = 0; round < rounds; round++) {
+            List<Promise<String>> changes = new ArrayList<>();
+            List<Promise<String>> creations = new ArrayList<>();
+            for (int node = 0; node < 3; node++) {
+                String script =
+                        "INSERT INTO t VALUES (1); BEGIN; ALTER TABLE t ADD c# int; UPDATE t SET c# = id; COMMIT; "
+                                + "CREATE INDEX ON t (c#); ALTER TABLE t DROP c#";
+                changes.add(sessions.get(node).start(script.replace("#", String.valueOf(node))));
+                creations.add(sessions.get(3 + node).start("CREATE TABLE u%d ()".formatted(round)));
+            }
+            scenario.world.runFor(Duration.ofMillis(7L * round % 90));
+            NodeId host = new NodeId(1 + round % 3);
+            scenario.cluster()
+                    .running()
+                    .forEach(node -> node.raft().group(GroupId.ORACLE).transferLeadership(host));
+            assertThat(changes.stream().map(each -> scenario.within(Duration.ofMinutes(1), each)))
+                    .containsOnly("");
+            assertThat(creations.stream().map(scenario::promptly))
+                    .containsExactlyInAnyOrder("", "ERROR 42P07", "ERROR 42P07");
+        }
+        assertThat(news).hasValueGreaterThan(rounds);
+        assertThat(sessions.getFirst().query("SELECT count(*) FROM t"))
+                .isEqualTo(String.valueOf(3 * rounds));
     }
 
     @Test
@@ -161,12 +279,33 @@ final class UnreadVersionsTest {
 
     /// Creates the table `t`, with all leaders on node 1, and returns a session on another node.
     private Scenario.Connection start(int gateway) {
-        Scenario.Connection session = scenario.connect(gateway);
-        scenario.moveLeaderTo(1);
-        moveOracleTo(1);
+        Scenario.Connection session = connectAwayFromLeaders(gateway);
         session.run("CREATE TABLE t (id int)");
         scenario.world.runFor(Duration.ofSeconds(2));
         return session;
+    }
+
+    private Scenario.Connection connectAwayFromLeaders(int gateway) {
+        Scenario.Connection session = scenario.connect(gateway);
+        scenario.moveLeaderTo(1);
+        moveOracleTo(1);
+        scenario.world.runFor(Duration.ofSeconds(2));
+        return session;
+    }
+
+    /// Begins to restore an empty backup through node 1, and returns the message of its refusal.
+    private String beginRestore() {
+        try {
+            scenario.engine(1)
+                    .backupService()
+                    .beginRestore(
+                            new BackupService.Point(1, Timestamp.ZERO),
+                            0,
+                            new VersionPage.Builder().take());
+            return "";
+        } catch (QuorateException refused) {
+            return refused.message();
+        }
     }
 
     private void moveOracleTo(int target) {
