@@ -31,7 +31,8 @@ public final class HeldLocks {
     private final LockedVersions versions;
     private final boolean verifiesPredecessors;
 
-    /// Replaced when the region's boundaries change, since another leader may write a key that leaves.
+    /// Replaced when the region's boundaries change, since another leader may write a key that leaves,
+    /// and when a range is destroyed.
     private volatile LockedVersions.Owner versionsOwner = new LockedVersions.Owner();
 
     /// Until when nothing is taken, by the clock.
@@ -105,9 +106,14 @@ public final class HeldLocks {
         return new KnownPredecessors(versions, versionsOwner, verifiesPredecessors);
     }
 
+    /// Disowns the rows that locks have [kept][LockedVersions] so far.
+    public void forgetKeptRows() {
+        versionsOwner = new LockedVersions.Owner();
+    }
+
     /// Forgets the locks that lie outside, and all kept rows.
     public void keepOnly(KeyRange range) {
-        versionsOwner = new LockedVersions.Owner();
+        forgetKeptRows();
         locks.keySet().removeIf(key -> !range.contains(key));
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// again. The leaders of a store share it, and the oldest rows go when it is full.
 ///
 /// A kept row is the newest version of its key for as long as its *owner* lasts, which is one
-/// leader's term with unchanged boundaries. Every command that commits a change of the key takes the
+/// leader's term with unchanged boundaries and no destroyed range. Every command that commits a change of the key takes the
 /// row out.
 public final class LockedVersions {
     /// What a kept row takes on the heap besides the bytes of its key and entry.

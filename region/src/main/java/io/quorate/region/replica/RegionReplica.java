@@ -74,6 +74,9 @@ public final class RegionReplica {
     /// After that the next leader comes, whatever it may not know.
     private static final long HAND_OVER_NANOS = 1_000_000_000L;
 
+    /// Long enough for the heartbeats and prewrites that a frozen region has refused to come again.
+    private static final long EXPIRY_PAUSE_NANOS = 1_000_000_000L;
+
     private final ReplicaContext context;
     private final Births births;
     private final GroupId groupId;
@@ -87,6 +90,9 @@ public final class RegionReplica {
     private final RegionLoad load;
     private final Map<Long, Consumer<Checkpoint>> checksums = new ConcurrentHashMap<>();
     private volatile @Nullable Opened opened;
+
+    /// Until when no transaction is taken for dead here, by the clock.
+    private volatile long expiryPausedUntilNanos;
 
     /// The replica's data as of one log entry. The receiver closes the snapshot.
     ///
@@ -110,6 +116,7 @@ public final class RegionReplica {
         this.context = context;
         this.births = births;
         groupId = descriptor.id().group();
+        expiryPausedUntilNanos = context.env().clock().nanos();
         load = new RegionLoad(context.env().clock());
         guard = new ReadGuard(newestRead, context.readFloor(), this::markChanged);
         machine = new RegionMachine(context.data(), descriptor, new MachineListener());
@@ -192,28 +199,15 @@ public final class RegionReplica {
             return false;
         }
         Deadline deadline = Deadline.in(context.env(), timeoutNanos);
-        if (step instanceof MergeStep.Freeze && !storeEveryLock(open, term, deadline)) {
+        if (step instanceof MergeStep.Freeze && !open.writes.storeLocks(deadline)) {
             return false;
+        }
+        if (step.raisesVersion() || step instanceof MergeStep.Commit) {
+            open.writes.expectNewVersion(term);
         }
         ByteSlice entry = new RegionEntry.Merge(madeFor, step).encode();
         return open.group.propose(term.number(), entry).await(context.env(), deadline.leftNanos())
                 instanceof ProposeResult.Applied;
-    }
-
-    /// Has the log keep all row locks, and returns whether none is left in memory.
-    ///
-    /// 1. A command finds that the leader takes locks in memory.
-    /// 2. The leader stops taking them, and stores those that it has.
-    /// 3. The command adds its lock.
-    ///
-    /// So the locks are stored once more when the commands that were under way have ended.
-    private boolean storeEveryLock(Opened open, Leadership.Term term, Deadline deadline) {
-        open.writes.storeLocks(deadline);
-        if (!latches.awaitHolders(context.env(), deadline.leftNanos())) {
-            return false;
-        }
-        open.writes.storeLocks(deadline);
-        return term.held().in(machine.descriptor().range(), _ -> true).isEmpty();
     }
 
     /// Hands the data to `receiver` when the [checksum entry][#logChecksum] with that id is applied. It must not block.
@@ -509,7 +503,7 @@ public final class RegionReplica {
             case RegionRequest.Rollback rollback ->
                     run(open, request, new RollbackCommand(rollback), deadline);
             case RegionRequest.CheckTxnStatus check ->
-                    run(open, request, new CheckTxnStatusCommand(check), deadline);
+                    run(open, request, new CheckTxnStatusCommand(lenient(check)), deadline);
             case RegionRequest.CheckSecondaryLocks check ->
                     run(open, request, new CheckSecondaryLocksCommand(check), deadline);
             case RegionRequest.ResolveLock resolve ->
@@ -531,6 +525,23 @@ public final class RegionReplica {
         };
     }
 
+    /// Keeps a request from ending a transaction for its silence just after a merge or a thaw,
+    /// since the frozen region could not hear it. A forced outcome does not depend on time.
+    private RegionRequest.CheckTxnStatus lenient(RegionRequest.CheckTxnStatus check) {
+        if (context.env().clock().nanos() - expiryPausedUntilNanos >= 0
+                || check.now().equals(Timestamp.MAX)) {
+            return check;
+        }
+        return new RegionRequest.CheckTxnStatus(
+                check.header(),
+                check.primary(),
+                check.start(),
+                check.caller(),
+                Timestamp.min(check.now(), check.start()),
+                false,
+                check.resolvingPessimistic());
+    }
+
     private static RegionReply run(
             Opened open, RegionRequest request, WriteCommand command, Deadline deadline) {
         return open.writes.run(request.header(), command, deadline);
@@ -546,9 +557,14 @@ public final class RegionReplica {
         if (frozen != null) {
             return frozen;
         }
+        Leadership.Term term = leadership.current();
         if (isManual
                 && split.at().equals(List.of(descriptor.range().start()))
                 && !machine.mergeState().isManual()) {
+            if (term == null) {
+                return open.routing.notLeading();
+            }
+            open.writes.expectNewVersion(term);
             return propose(
                     open,
                     split.header(),
@@ -562,9 +578,11 @@ public final class RegionReplica {
                         .anyMatch(id -> RegionRecords.tombstone(context.engine(), id) != null)) {
             return new RegionError.KeyNotInRegion(descriptor);
         }
-        open.writes.storeLocks(deadline);
-        if (Cancellation.isWanted()) {
-            return new RegionError.ServerBusy("it was cancelled before all locks were stored");
+        if (term == null) {
+            return open.routing.notLeading();
+        }
+        if (!open.writes.storeLocks(deadline) || Cancellation.isWanted()) {
+            return new RegionError.ServerBusy("not all row locks are stored yet");
         }
         return propose(
                 open,
@@ -726,7 +744,17 @@ public final class RegionReplica {
         }
 
         @Override
+        public void rowsMoved() {
+            Leadership.Term term = leadership.current();
+            if (term != null) {
+                term.held().forgetKeptRows();
+            }
+        }
+
+        @Override
         public void versionChanged() {
+            Env env = context.env();
+            expiryPausedUntilNanos = env.clock().nanos() + Slack.stretch(env, EXPIRY_PAUSE_NANOS);
             replaced();
         }
 

@@ -32,6 +32,7 @@ import io.quorate.region.api.SstFormat;
 import io.quorate.region.cache.CachedRows;
 import io.quorate.region.command.DecidedWrites;
 import io.quorate.region.command.LoadCommand;
+import io.quorate.region.command.PessimisticLockCommand;
 import io.quorate.region.command.StoreLocksCommand;
 import io.quorate.region.command.TransactionFiles;
 import io.quorate.region.command.VersionFiles;
@@ -86,7 +87,7 @@ final class WritePipeline {
     private final DeletionScans deletions;
     private final DecisionCarrier carrier;
 
-    /// The version of the borders at which locks were last [stored][#storeLocks]; -1 before. A valid request may name outdated members.
+    /// The version of the borders whose [end was last expected][#expectNewVersion]; -1 before. A valid request may name outdated members.
     private volatile long endingVersion = -1;
 
     WritePipeline(
@@ -203,16 +204,29 @@ final class WritePipeline {
         return carrier;
     }
 
+    /// Announces an entry that may raise the region's version, and so void the entries behind it.
+    /// For the next moments, locks go through the log and are granted only when they are applied.
+    void expectNewVersion(Leadership.Term term) {
+        endingVersion = machine.descriptor().epoch().version();
+        term.held().shutFor(Slack.stretch(context.env(), SHUT_NANOS));
+    }
+
     /// Has the log keep the locks and decisions that only this leader has, and the locks that come in the next moments:
-    /// somebody else is to lead the region, or a part of it.
-    void storeLocks(Deadline deadline) {
+    /// somebody else is to lead the region, or a part of it. Returns whether no lock is left in memory.
+    ///
+    /// 1. A command finds that the leader takes locks in memory.
+    /// 2. The leader stops taking them, and stores those that it has.
+    /// 3. The command adds its lock.
+    ///
+    /// So the locks are stored only when the lock commands that were under way have ended.
+    boolean storeLocks(Deadline deadline) {
         Leadership.Term term = leadership.current();
         if (term == null) {
-            return;
+            return false;
         }
+        expectNewVersion(term);
+        boolean haveLockersEnded = latches.awaitLockers(context.env(), deadline.leftNanos());
         RegionDescriptor region = machine.descriptor();
-        endingVersion = region.epoch().version();
-        term.held().shutFor(Slack.stretch(context.env(), SHUT_NANOS));
         RegionHeader header = new RegionHeader(region.id(), region.epoch());
         List<LockInfo> rest = term.held().in(region.range(), _ -> true);
         while (!rest.isEmpty()) {
@@ -225,11 +239,12 @@ final class WritePipeline {
                         region.id(),
                         rest.size(),
                         error);
-                return;
+                return false;
             }
             rest = rest.subList(keys.size(), rest.size());
         }
         carrier.log(term, KeyRange.ALL, Timestamp.MAX, deadline);
+        return haveLockersEnded && term.held().in(region.range(), _ -> true).isEmpty();
     }
 
     /// What a command comes to while it holds its latches.
@@ -335,8 +350,16 @@ final class WritePipeline {
                 Function<Timestamp, WriteCommand> command,
                 ProposalBatch batch) {
             Decision decision = null;
+            Function<Timestamp, WriteCommand> marking =
+                    newestRead -> {
+                        WriteCommand made = command.apply(newestRead);
+                        if (made instanceof PessimisticLockCommand) {
+                            latch.markAsLocker();
+                        }
+                        return made;
+                    };
             try {
-                decision = Priority.inheriting(latch::isBlocking, () -> decide(command, batch));
+                decision = Priority.inheriting(latch::isBlocking, () -> decide(marking, batch));
             } finally {
                 if (!(decision instanceof Decision.Proposed)) {
                     finish(latch);

@@ -48,6 +48,7 @@ public final class Latches {
         private int queueLength;
 
         private volatile boolean isBlocking;
+        private volatile boolean takesRowLocks;
 
         private Holding(int keysMax) {
             keys = new ArrayList<>(keysMax);
@@ -60,6 +61,11 @@ public final class Latches {
 
         public List<ByteSlice> keys() {
             return keys;
+        }
+
+        /// Makes [#awaitLockers] wait for this command.
+        public void markAsLocker() {
+            takesRowLocks = true;
         }
 
         /// Gives the keys to the next in line. Only once.
@@ -84,12 +90,18 @@ public final class Latches {
         return holding;
     }
 
-    /// Waits until the commands that hold latches now have released them. Returns false if that took longer than `timeoutNanos`.
-    public boolean awaitHolders(Env env, long timeoutNanos) {
+    /// Waits until the commands that are [taking row locks][Holding#markAsLocker] now have released
+    /// their latches. Returns false if that took longer than `timeoutNanos`.
+    public boolean awaitLockers(Env env, long timeoutNanos) {
         Holding behindAll;
         lock.lock();
         try {
-            behindAll = enqueue(List.copyOf(holders.keySet()));
+            behindAll =
+                    enqueue(
+                            holders.entrySet().stream()
+                                    .filter(held -> held.getValue().takesRowLocks)
+                                    .map(Map.Entry::getKey)
+                                    .toList());
         } finally {
             lock.unlock();
         }

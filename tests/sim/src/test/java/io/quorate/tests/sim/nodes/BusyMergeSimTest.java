@@ -129,6 +129,90 @@ class BusyMergeSimTest {
         }
     }
 
+    /// A frozen region takes no heartbeats. After three seconds without its flush, the merge is undone.
+    @ParameterizedTest
+    @ValueSource(ints = {2_900, 4_000})
+    void noLockExpiresWhileItsRegionIsFrozen(int flushMillis) {
+        SlowFlush flush = new SlowFlush(flushMillis);
+        try (Nodes nodes = new Nodes(SOON, flush::wrap)) {
+            nodes.createNeighbours("");
+            nodes.run(1, "INSERT INTO b SELECT generate_series(2, 9), 0");
+            nodes.updateBoth(1);
+            flush.isArmed = true;
+            // Two clients share each row: one holds it for a while, and the other waits.
+            for (int i = 0; i < 16; i++) {
+                List<String> transaction =
+                        List.of(
+                                "BEGIN",
+                                "UPDATE b SET n = n + 1 WHERE id = " + (2 + i / 2),
+                                "SELECT pg_sleep(0.2)",
+                                "COMMIT");
+                nodes.repeatOn(1 + i % 3, 0, _ -> transaction);
+            }
+
+            nodes.await("a merge ends", () -> nodes.merges() + nodes.abortedMerges() > 0);
+            nodes.world.runFor(Duration.ofSeconds(1));
+            nodes.stop();
+            assertThat(flush.wasSlow).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 700})
+    void noKindOfTransactionFailsBecauseOfAMerge(int flushMillis) {
+        SlowFlush flush = new SlowFlush(flushMillis);
+        SplitConfig roomy = new SplitConfig(64 << 20, 10, SOON.roundNanos(), SOON.mergeIdleNanos());
+        try (Nodes nodes = new Nodes(roomy, flush::wrap)) {
+            nodes.createNeighbours("");
+            for (String table : List.of("a", "b")) {
+                nodes.run(1, "INSERT INTO " + table + " SELECT generate_series(2, 400), 0");
+            }
+            flush.isArmed = true;
+            String a = "UPDATE a SET n = n + 1 WHERE id = ";
+            String b = "UPDATE b SET n = n + 1 WHERE id = ";
+            String both = "WITH first AS (" + a + "%1$d) " + b + "%1$d";
+            List<List<String>> kinds =
+                    List.of(
+                            updateOf("a", "b"),
+                            updateOf("a", "b"),
+                            List.of(
+                                    "SET transaction_mode = optimistic",
+                                    "BEGIN",
+                                    a + 2,
+                                    b + 2,
+                                    "COMMIT"),
+                            List.of(
+                                    "BEGIN ISOLATION LEVEL SERIALIZABLE",
+                                    "SELECT n FROM a WHERE id = 3",
+                                    "SELECT n FROM b WHERE id BETWEEN 3 AND 4",
+                                    a + 5,
+                                    b + 5,
+                                    "COMMIT"),
+                            List.of(
+                                    "BEGIN ISOLATION LEVEL REPEATABLE READ",
+                                    a + 6,
+                                    b + 6,
+                                    "COMMIT"),
+                            List.of(both.formatted(7), b + 8, a + 8),
+                            List.of(
+                                    "BEGIN",
+                                    "UPDATE a SET n = n + 1 WHERE id > 200",
+                                    "UPDATE b SET n = n + 1 WHERE id > 200",
+                                    "COMMIT",
+                                    "SELECT pg_sleep(0.1)"));
+            for (int i = 0; i < kinds.size(); i++) {
+                List<String> kind = kinds.get(i);
+                nodes.repeatOn(1 + i % 3, 5, _ -> kind);
+            }
+
+            nodes.awaitMerge();
+            nodes.stop();
+
+            assertThat(nodes.sql(1, "SELECT count(*) FROM a JOIN b USING (id) WHERE a.n <> b.n"))
+                    .isEqualTo("0");
+        }
+    }
+
     @Test
     void neighboursMergeOnlyIfOverATenthOfTheirCommitsAreShared() {
         try (Nodes nodes = new Nodes(SOON)) {
@@ -307,16 +391,39 @@ class BusyMergeSimTest {
                 });
     }
 
+    /// Delays the flushes of a store's engine once it is armed.
+    private static final class SlowFlush {
+        private final int millis;
+        private boolean isArmed;
+        private boolean wasSlow;
+
+        SlowFlush(int millis) {
+            this.millis = millis;
+        }
+
+        StorageEngine wrap(Env env, StorageEngine engine) {
+            return proxy(
+                    StorageEngine.class,
+                    (_, method, arguments) -> {
+                        if (isArmed && method.getName().equals("flush")) {
+                            wasSlow = true;
+                            env.tasks().sleepNanos(millis * MILLI);
+                        }
+                        return method.invoke(engine, arguments);
+                    });
+        }
+    }
+
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
-    /// An open cluster, with a client on its second node whose statements must not fail.
+    /// An open cluster, with clients whose statements must not fail.
     private static final class Nodes extends SqlOnNodes implements AutoCloseable {
         private final List<String> failures = new ArrayList<>();
         private boolean isStopping;
-        private boolean isRepeating;
+        private int clients;
         private int committed;
 
         Nodes(SplitConfig split) {
@@ -378,11 +485,15 @@ class BusyMergeSimTest {
             repeat(20, i -> i % every == 0 ? updateOf("a", "b") : updateOf(i % 2 == 0 ? "a" : "b"));
         }
 
-        /// Starts the client. The function gives the statements of each transaction, by its number.
+        /// Starts a client on the second node. The function gives the statements of each transaction, by its number.
         void repeat(long pauseMillis, IntFunction<List<String>> statements) {
-            Cluster.Node gateway = cluster.node(new NodeId(2));
+            repeatOn(2, pauseMillis, statements);
+        }
+
+        void repeatOn(int node, long pauseMillis, IntFunction<List<String>> statements) {
+            Cluster.Node gateway = cluster.node(new NodeId(node));
             isStopping = false;
-            isRepeating = true;
+            clients++;
             Runnable client =
                     () -> {
                         try (SqlConversation session = engines.converse(gateway)) {
@@ -394,14 +505,14 @@ class BusyMergeSimTest {
                         } catch (QuorateException error) {
                             failures.add(error.message());
                         }
-                        isRepeating = false;
+                        clients--;
                     };
             gateway.env().tasks().start("client", client);
         }
 
         void stop() {
             isStopping = true;
-            await("the client stops", () -> !isRepeating);
+            await("the clients stop", () -> clients == 0);
         }
 
         SqlConversation connect(Cluster.Node gateway) {
@@ -429,6 +540,16 @@ class BusyMergeSimTest {
 
         long merges() {
             return BusyMerges.count(cluster);
+        }
+
+        long abortedMerges() {
+            return cluster.running().stream()
+                    .mapToLong(node ->
+                            node.env()
+                                    .metrics()
+                                    .snapshot()
+                                    .getOrDefault("quorate_region_aborted_merges_total", 0L))
+                    .sum();
         }
 
         List<RegionStatus> regions() {
