@@ -53,9 +53,7 @@ public record ConnectionUrl(
         }
         for (String option : Objects.requireNonNullElse(parts.group(5), "").split("&")) {
             String[] pair = option.split("=", 2);
-            if (option.equals("ssl=true") && !url.startsWith("jdbc:")) {
-                options.put("sslmode", "require");
-            } else if (!option.isEmpty()) {
+            if (!option.isEmpty()) {
                 options.put(
                         pair[0].equals("channel_binding") ? "channelBinding" : pair[0],
                         pair.length == 1 ? "" : pair[1]);

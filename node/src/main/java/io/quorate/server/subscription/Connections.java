@@ -62,6 +62,8 @@ public final class Connections {
         if (present.containsKey("sslfactory")) {
             wanted.remove("sslfactory");
         }
+        // A draining node admits a command by the name that the command gives itself.
+        wanted.remove("ApplicationName");
         Map<String, String> added = new TreeMap<>();
         for (String name : wanted.stringPropertyNames()) {
             String value = wanted.getProperty(name);
@@ -100,7 +102,8 @@ public final class Connections {
                 .stringPropertyNames()
                 .forEach(name -> entries.put(name, properties.getProperty(name)));
         if (properties.getProperty("ssl", "false").matches("(?i)true|")) {
-            // This is its meaning in a JDBC URL.
+            // This is the driver's meaning. That of libpq would stop released commands from
+            // verifying.
             entries.putIfAbsent("sslmode", "verify-full");
         }
         entries.computeIfPresent("sslmode", (_, mode) -> mode.toLowerCase(Locale.ROOT));

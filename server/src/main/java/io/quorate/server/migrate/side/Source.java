@@ -49,13 +49,7 @@ public record Source(ConnectionString address, DumpPrograms programs, Exclusions
     /// @param password applies unless the value has one
     public static Source parse(String text, @Nullable String password, @Nullable Path programs) {
         Map<String, String> options =
-                new TreeMap<>(
-                        ConnectionString.parse(
-                                        text.replaceFirst("^jdbc:", "")
-                                                .replaceAll(
-                                                        "([?&])channelBinding=",
-                                                        "$1channel_binding="))
-                                .options());
+                new TreeMap<>(ConnectionString.parse(inLibpqForm(text)).options());
         options.computeIfAbsent("password", _ -> password);
         Source source =
                 new Source(
@@ -69,6 +63,17 @@ public record Source(ConnectionString address, DumpPrograms programs, Exclusions
                     "--source is no address like postgresql://user@host:port/database");
         }
         return source;
+    }
+
+    /// Rewrites the spellings of a JDBC URL. There `ssl=true` means `verify-full`, unless `sslmode` is given.
+    private static String inLibpqForm(String text) {
+        String renamed = text.replaceAll("([?&])channelBinding=", "$1channel_binding=");
+        if (!renamed.startsWith("jdbc:")) {
+            return renamed;
+        }
+        boolean hasMode = renamed.matches("(?s).*[?&]sslmode=[^&].*");
+        return renamed.substring("jdbc:".length())
+                .replaceAll("(?<=[?&])ssl=true(?=&|$)", hasMode ? "" : "sslmode=verify-full");
     }
 
     public String database() {

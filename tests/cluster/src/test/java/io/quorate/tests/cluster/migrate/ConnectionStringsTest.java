@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.migrate.side.Source;
 import io.quorate.server.migrate.side.SqlClient;
+import io.quorate.server.migrate.side.Target;
 import io.quorate.server.subscription.Connections;
+import io.quorate.sql.internal.replication.ConnectionString;
 import io.quorate.testing.LongTier;
 import io.quorate.testing.Prerequisite;
 import io.quorate.tests.cluster.Sql;
@@ -26,9 +28,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.Driver;
 
 /// A connection string reaches the same server as in psql 18, or is refused as there, in a
 /// subscription, in `--source` and in `--url`.
@@ -77,7 +81,7 @@ final class ConnectionStringsTest {
             refused guarded:wrong@@1/postgres
             1       guarded@@1/postgres?passfile=./passwords
             refused guarded:sesame@@1/postgres?require_auth=md5
-            1       open@@1/postgres?ssl=true
+            1       open@@1/postgres?ssl=true&sslmode=require
             refused open@@2/postgres?ssl=true
             2       open@@2/postgres?ssl=true&sslmode=disable
             refused open@@2/postgres?requiressl=1
@@ -89,8 +93,8 @@ final class ConnectionStringsTest {
             refused open@@1/postgres?sslmode=verify-full&sslrootcert=system
             refused open@@1/postgres?sslmode=verify-full&sslrootcert=./ca.crt
             1       open@localhost:#1/postgres?sslmode=verify-full&sslrootcert=./ca.crt&hostaddr=127.0.0.1
-            1       open@shop.test:#1/postgres?sslmode=verify-ca&sslrootcert=./ca.crt&hostaddr=127.0.0.1
-            refused open@shop.test:#1/postgres?sslmode=verify-full&sslrootcert=./ca.crt&hostaddr=127.0.0.1
+            1       open@127.0.0.2:#1/postgres?sslmode=verify-ca&sslrootcert=./ca.crt&hostaddr=127.0.0.1
+            refused open@127.0.0.2:#1/postgres?sslmode=verify-full&sslrootcert=./ca.crt&hostaddr=127.0.0.1
             refused keyed@@1/postgres
             1       keyed@@1/postgres?sslcert=./rsa.crt&sslkey=./rsa.key
             1       keyed@@1/postgres?sslcert=./rsa.crt&sslkey=./rsa-plain.key
@@ -206,6 +210,43 @@ final class ConnectionStringsTest {
         return tests(BEYOND_PSQL, false);
     }
 
+    /// The server's certificate is for `localhost`.
+    @Test
+    void sslInACommandsUrlVerifiesTheServerAsInTheReleases() throws IOException {
+        String uri = "postgresql://open@127.0.0.1:%d/postgres?".formatted(primary.port());
+        assertThat(byPsql(uri + "ssl=true")).startsWith("1");
+        assertThat(bySubscription(uri + "ssl=true")).isEqualTo("1");
+        assertThat(bySource(uri + "ssl=true")).isEqualTo("1");
+
+        String trusting = uri + "sslrootcert=" + files.resolve("ca.crt");
+        assertThat(
+                        List.of(
+                                byUrl(trusting + "&ssl=true"),
+                                byUrl(trusting + "&sslmode=verify-full&ssl=true"),
+                                bySource("jdbc:" + trusting + "&ssl=true"),
+                                bySource("jdbc:" + trusting + "&sslmode=verify-full&ssl=true")))
+                .allSatisfy(outcome -> assertThat(outcome).contains("could not be verified"));
+        assertThat(
+                        byUrl(
+                                trusting.replace("127.0.0.1", "localhost")
+                                        + "&hostaddr=127.0.0.1&ssl=true"))
+                .isEqualTo("1");
+        assertThat(new Target(List.of(jdbcUrl(uri + "ssl=true")), "d").address("d").options())
+                .containsEntry("sslmode", "verify-full");
+    }
+
+    /// A draining node admits a command by its name.
+    @Test
+    void aCommandKeepsItsApplicationName() throws SQLException {
+        Properties own = new Properties();
+        own.setProperty("ApplicationName", "command");
+        String uri = "postgresql://open@127.0.0.1:%d/postgres?application_name=other";
+        try (Connection connection =
+                Connections.open(jdbcUrl(uri.formatted(primary.port())), own)) {
+            assertThat(connection.getClientInfo("ApplicationName")).isEqualTo("command");
+        }
+    }
+
     private Stream<DynamicTest> tests(String table, boolean asksPsql) {
         return table.lines()
                 .map(line -> DynamicTest.dynamicTest(line, () -> check(line, asksPsql)));
@@ -215,10 +256,15 @@ final class ConnectionStringsTest {
         String expected = line.replaceFirst(" .*", "");
         String uri =
                 line.replaceFirst("\\S+ +", "postgresql://")
-                        .replaceAll("@([12])", "127.0.0.1:#$1")
+                        .replaceAll("@([12])\\b", "127.0.0.1:#$1")
                         .replace("#1", Integer.toString(primary.port()))
                         .replace("#2", Integer.toString(standby.port()))
                         .replace("./", files + "/");
+        // A string whose `hostaddr` is lost fails here, before anything connects.
+        assertThat(ConnectionString.parse(uri).addresses())
+                .allMatch(address -> address.startsWith("127.0.0.1:"));
+        assertThat(Driver.parseURL(jdbcUrl(uri), null).getProperty("PGHOST").split(",", -1))
+                .containsOnly("127.0.0.1");
         if (asksPsql) {
             assertThat(byPsql(uri)).as("psql: %s", line).startsWith(expected);
         }
@@ -264,9 +310,12 @@ final class ConnectionStringsTest {
         }
     }
 
+    private static String jdbcUrl(String uri) {
+        return ConnectionUrl.completed(ConnectionUrl.parse(uri).toJdbc("postgres"), Map.of());
+    }
+
     private static String byUrl(String uri) {
-        String url = ConnectionUrl.completed(ConnectionUrl.parse(uri).toJdbc("postgres"), Map.of());
-        try (Connection connection = Connections.open(url, new Properties());
+        try (Connection connection = Connections.open(jdbcUrl(uri), new Properties());
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(SERVER)) {
             row.next();
