@@ -169,7 +169,10 @@ final class TestDatabase {
                         () ->
                                 new ClusterActivity(
                                         List.of(), new LockListing(List.of(), List.of(), null)),
-                        sequence -> new SequencePosition(sequence.first(), false),
+                        sequences ->
+                                sequences.stream()
+                                        .map(each -> new SequencePosition(each.first(), false))
+                                        .toList(),
                         _ -> new UsageTotals(new UsageTally(), Map.of()),
                         0,
                         List::of,

@@ -184,7 +184,10 @@ class SystemCatalogTest {
                         () ->
                                 new ClusterActivity(
                                         List.of(), new LockListing(List.of(), List.of(), null)),
-                        sequence -> new SequencePosition(sequence.first(), false),
+                        sequences ->
+                                sequences.stream()
+                                        .map(each -> new SequencePosition(each.first(), false))
+                                        .toList(),
                         _ -> new UsageTotals(new UsageTally(), Map.of()),
                         0,
                         () -> SEARCH_PATH,

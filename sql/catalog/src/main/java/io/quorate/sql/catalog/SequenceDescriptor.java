@@ -91,7 +91,7 @@ public record SequenceDescriptor(
                 name,
                 COLUMNS,
                 context -> {
-                    SequencePosition at = context.positions().apply(this);
+                    SequencePosition at = context.positions().apply(List.of(this)).getFirst();
                     return Collections.singletonList(new Object[] {at.value(), 0L, at.called()});
                 });
     }

@@ -155,7 +155,7 @@ public record SystemView(
             Supplier<List<OpenCursor>> cursors,
             Supplier<List<SessionActivity>> sessions,
             Supplier<ClusterActivity> activity,
-            Function<SequenceDescriptor, SequencePosition> positions,
+            Function<List<SequenceDescriptor>, List<SequencePosition>> positions,
             LongFunction<UsageTotals> usage,
             long nowMicros,
             Supplier<List<String>> searchPath,

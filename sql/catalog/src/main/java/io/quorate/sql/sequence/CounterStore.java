@@ -14,6 +14,9 @@ import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -63,14 +66,22 @@ public final class CounterStore {
         }
     }
 
-    /// Sets the last value of a standby's sequence, as part of a transaction. A sequence in use is never set back, since the
+    /// Sets the last values of a standby's sequences, as part of a transaction. A sequence in use is never set back, since the
     /// transaction may overlap the standby's promotion.
     public static void overwrite(
-            InternalTransaction transaction, SequenceDescriptor sequence, long lastValue) {
-        Counter wanted = new Counter(lastValue, true, null);
-        if (wanted.equals(get(transaction, sequence.counter()))) {
-            return;
-        }
+            InternalTransaction transaction, Map<SequenceDescriptor, Long> lastValues) {
+        Function<ByteSlice, @Nullable ByteSlice> rows = rowsOf(transaction, lastValues.keySet());
+        lastValues.forEach((sequence, lastValue) -> {
+            Counter wanted = new Counter(lastValue, true, null);
+            if (!wanted.encode().equals(rows.apply(key(sequence.counter())))) {
+                overwrite(transaction, sequence, wanted);
+            }
+        });
+    }
+
+    private static void overwrite(
+            InternalTransaction transaction, SequenceDescriptor sequence, Counter wanted) {
+        long lastValue = wanted.value();
         ByteSlice stored =
                 transaction.statement().lockNewest(key(sequence.counter()), RowLock.UPDATE);
         Counter found = stored == null ? null : Counter.decode(stored);
@@ -81,6 +92,24 @@ public final class CounterStore {
                         : lastValue < found.value())) {
             put(transaction, sequence.counter(), wanted);
         }
+    }
+
+    /// Returns where the sequences stand, with what their owners have logged ahead.
+    List<SequencePosition> positionsOf(List<SequenceDescriptor> sequences) {
+        InternalTransaction transaction = transactions.begin(OPTIONS);
+        try {
+            Function<ByteSlice, @Nullable ByteSlice> rows = rowsOf(transaction, sequences);
+            return sequences.stream().map(sequence -> positionIn(rows, sequence)).toList();
+        } finally {
+            transaction.rollback();
+        }
+    }
+
+    /// Reads the counters of the sequences together.
+    private static Function<ByteSlice, @Nullable ByteSlice> rowsOf(
+            InternalTransaction transaction, Collection<SequenceDescriptor> sequences) {
+        List<ByteSlice> keys = sequences.stream().map(each -> key(each.counter())).toList();
+        return transaction.statement().get(keys)::get;
     }
 
     /// Not before any write of a counter that this node has made or heard of.

@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -146,12 +147,17 @@ public final class Sequences {
         return new SequencePosition(last.first(), last.count() > 0);
     }
 
-    /// The stored position, which no value that has been drawn is beyond. An owner keeps the sequence.
-    public SequencePosition loggedPosition(SequenceDescriptor sequence) {
-        Counter stored = store.read(sequence.counter()).counter();
-        return stored == null
-                ? new SequencePosition(sequence.first(), false)
-                : new SequencePosition(stored.value(), stored.called());
+    /// The stored positions, which no value that has been drawn is beyond. Owners keep their sequences. A sequence that was moved
+    /// from its start counts as called, since `pg_sequences` would not show its position otherwise.
+    public List<SequencePosition> loggedPositions(List<SequenceDescriptor> sequences) {
+        List<SequencePosition> logged = new ArrayList<>();
+        for (SequencePosition stored : store.positionsOf(sequences)) {
+            long start = sequences.get(logged.size()).start();
+            logged.add(
+                    new SequencePosition(
+                            stored.value(), stored.called() || stored.value() != start));
+        }
+        return logged;
     }
 
     /// Starts a new sequence where another one stands, as part of the transaction that creates it.

@@ -261,12 +261,13 @@ final class SessionParts implements AutoCloseable {
                                 services.env(),
                                 services.coordination().sessions(),
                                 services.coordination().locks());
-        Function<SequenceDescriptor, SequencePosition> positions =
-                sequence -> {
-                    SequenceDescriptor newest = session.transactions().guard().newestOf(sequence);
+        Function<List<SequenceDescriptor>, List<SequencePosition>> positions =
+                bound -> {
+                    List<SequenceDescriptor> newest =
+                            bound.stream().map(session.transactions().guard()::newestOf).toList();
                     return session.settings().isOn(MigrationNames.LOGGED_SEQUENCES_SETTING)
-                            ? services.sequences().loggedPosition(newest)
-                            : services.sequences().position(newest);
+                            ? services.sequences().loggedPositions(newest)
+                            : newest.stream().map(services.sequences()::position).toList();
                 };
         LongFunction<UsageTotals> usage = session.usage()::read;
         Supplier<List<String>> searchPath = session::searchPath;

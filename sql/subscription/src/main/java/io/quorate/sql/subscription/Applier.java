@@ -85,7 +85,10 @@ final class Applier {
     void run() {
         while (true) {
             Cancellation.check();
-            receiver.take(BATCH_NANOS_MIN).forEach(this::apply);
+            for (StreamEvent event : receiver.take(BATCH_NANOS_MIN)) {
+                apply(event);
+                receiver.noteProgress();
+            }
             if (lsn == 0
                     && batch != null
                     && receiver.isEmpty()
@@ -145,6 +148,7 @@ final class Applier {
             pending.flush();
             session.truncate(tables, truncate.restartsIdentity());
             open().truncates = true;
+            sequences.forget();
         }
     }
 

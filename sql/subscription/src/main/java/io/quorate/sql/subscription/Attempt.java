@@ -18,6 +18,7 @@ import io.quorate.sql.session.SubscriberSession;
 import java.net.InetSocketAddress;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,9 @@ final class Attempt implements Client {
 
     /// See [SubscriptionProgress#worker]; -1 before the claim.
     private long worker = -1;
+
+    /// When the work of [#within] must end; null while there is none.
+    private volatile @Nullable Long deadlineNanos;
 
     Attempt(Subscriptions.Context context, Schema schema, Subscription subscription) {
         this.context = context;
@@ -72,10 +76,25 @@ final class Attempt implements Client {
     }
 
     private void watch() {
-        while (!Cancellation.isWanted() && isCurrent() && hasSuperuser()) {
+        while (!Cancellation.isWanted() && isCurrent() && hasSuperuser() && !isOverdue()) {
             Cancellation.sleep(env(), WATCH_NANOS);
         }
         disconnect();
+    }
+
+    /// Runs work, and cancels the attempt if that takes longer.
+    <T> T within(long nanos, Supplier<T> work) {
+        deadlineNanos = env().clock().nanos() + nanos;
+        try {
+            return work.get();
+        } finally {
+            deadlineNanos = null;
+        }
+    }
+
+    private boolean isOverdue() {
+        Long deadline = deadlineNanos;
+        return deadline != null && env().clock().nanos() - deadline > 0;
     }
 
     /// Waits that long, or until the subscription is altered.

@@ -41,16 +41,16 @@ final class Receiver implements AutoCloseable {
     private volatile long received;
     private volatile boolean isClosed;
 
-    /// When the applier last asked for events.
-    private volatile long takenNanos;
+    /// When the applier last applied an event, or asked for more.
+    private volatile long progressNanos;
 
     private volatile boolean hasDisconnected;
 
-    /// The longest time between two requests of the applier. Owned by its thread.
+    /// The longest time between two steps of the applier. Owned by its thread.
     private long longestGapNanos;
 
     /// @param backlogEnd the end of the publisher's log when the stream began. Before it, a pause does not mean that all is sent
-    /// @param stallNanosMax how long the applier may take no events before `disconnect` runs
+    /// @param stallNanosMax how long the applier may make no progress before `disconnect` runs
     Receiver(
             Env env,
             Publisher.Changes stream,
@@ -60,7 +60,7 @@ final class Receiver implements AutoCloseable {
             LongSupplier stallNanosMax) {
         this.disconnect = disconnect;
         this.stallNanosMax = stallNanosMax;
-        takenNanos = env.clock().nanos();
+        progressNanos = env.clock().nanos();
         this.env = env;
         this.stream = stream;
         this.backlogEnd = backlogEnd;
@@ -70,13 +70,18 @@ final class Receiver implements AutoCloseable {
 
     /// The next events; none if the time passes first.
     List<StreamEvent> take(long waitNanos) {
-        long now = env.clock().nanos();
-        longestGapNanos = Math.max(longestGapNanos, now - takenNanos);
-        takenNanos = now;
+        noteProgress();
         List<StreamEvent> taken = new ArrayList<>();
         events.drain(env, taken, EVENTS_MAX, waitNanos);
         queuedBytes.addAndGet(-taken.stream().mapToLong(StreamEvent::bytes).sum());
         return taken;
+    }
+
+    /// Notes that the applier has finished a step.
+    void noteProgress() {
+        long now = env.clock().nanos();
+        longestGapNanos = Math.max(longestGapNanos, now - progressNanos);
+        progressNanos = now;
     }
 
     boolean isEmpty() {
@@ -95,7 +100,7 @@ final class Receiver implements AutoCloseable {
 
     /// How long the applier has stalled, if that has ended the stream; otherwise 0.
     long stallNanos() {
-        return hasDisconnected ? Math.max(longestGapNanos, env.clock().nanos() - takenNanos) : 0;
+        return hasDisconnected ? Math.max(longestGapNanos, env.clock().nanos() - progressNanos) : 0;
     }
 
     private void run() {
@@ -112,7 +117,7 @@ final class Receiver implements AutoCloseable {
         boolean isIdleDue = false;
         while (!isClosed) {
             Cancellation.step();
-            if (env.clock().nanos() - takenNanos > stallNanosMax.getAsLong()) {
+            if (env.clock().nanos() - progressNanos > stallNanosMax.getAsLong()) {
                 hasDisconnected = true;
                 disconnect.run();
                 throw new QuorateException(

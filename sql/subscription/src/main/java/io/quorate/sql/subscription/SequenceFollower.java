@@ -7,6 +7,7 @@ import io.quorate.sql.ddl.subscription.PublisherCommands;
 import io.quorate.sql.internal.replication.Publisher;
 import io.quorate.sql.sequence.CounterStore;
 import io.quorate.txn.internal.InternalTransaction;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class SequenceFollower implements AutoCloseable {
     /// How often the positions are read while no rows arrive.
     private static final long IDLE_NANOS = 1_000_000_000L;
+
+    /// A frozen node still acknowledges TCP's probes, so a read has the time limit of a silent stream.
+    private static final long READ_NANOS_MAX = 60_000_000_000L;
 
     /// The pause between two reads, as a multiple of their duration.
     private static final int PAUSE_FACTOR = 4;
@@ -43,6 +47,11 @@ final class SequenceFollower implements AutoCloseable {
         return pauseNanos;
     }
 
+    /// Makes the next batch commit positions. TRUNCATE … RESTART IDENTITY discards the committed ones.
+    void forget() {
+        covered = -1;
+    }
+
     /// Returns the values to commit with a batch; none if the committed ones still cover it, or the
     /// subscription is not that of a standby.
     ///
@@ -60,7 +69,8 @@ final class SequenceFollower implements AutoCloseable {
             new PublisherCommands(publisher).acceptLoggedSequences();
             startNanos = clock.nanos();
         }
-        PublisherCommands.SequenceValues read = new PublisherCommands(publisher).sequenceValues();
+        PublisherCommands.SequenceValues read =
+                attempt.within(READ_NANOS_MAX, new PublisherCommands(publisher)::sequenceValues);
         covered = read.position();
         readNanos = clock.nanos();
         pauseNanos = PAUSE_FACTOR * (readNanos - startNanos);
@@ -70,16 +80,20 @@ final class SequenceFollower implements AutoCloseable {
     /// Writes the result of [#read]. A sequence that the standby lacks is left to the [PublisherWatch].
     static void write(
             Map<List<String>, Long> values, Schema schema, InternalTransaction transaction) {
+        if (values.isEmpty()) {
+            return;
+        }
+        Map<SequenceDescriptor, Long> lastValues = new LinkedHashMap<>();
         values.forEach((name, value) -> {
             SequenceDescriptor sequence =
                     schema.findSequence(name.getFirst(), name.getLast(), List.of());
             if (sequence != null) {
-                CounterStore.overwrite(
-                        transaction,
+                lastValues.put(
                         sequence,
                         Math.clamp(value.longValue(), sequence.minimum(), sequence.maximum()));
             }
         });
+        CounterStore.overwrite(transaction, lastValues);
     }
 
     @Override

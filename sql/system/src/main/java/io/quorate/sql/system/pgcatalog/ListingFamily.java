@@ -17,7 +17,9 @@ import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// The views of pg_catalog that show by name what its tables hold by oid: pg_tables, pg_views,
 /// pg_indexes and pg_sequences.
@@ -125,15 +127,20 @@ public final class ListingFamily {
     private void sequences(SystemContext context, RowSet rows) {
         Schema schema = context.schema();
         Principal reader = Principal.of(context);
-        for (SequenceDescriptor sequence : schema.sequences()) {
-            if (!rows.admits("schemaname", sequence.schema())
-                    || !rows.admits("sequencename", sequence.name())) {
-                continue;
-            }
-            boolean mayRead =
-                    reader.has(Right.SELECT, Securable.of(sequence))
-                            || reader.has(Right.USAGE, Securable.of(sequence));
-            SequencePosition at = mayRead ? context.positions().apply(sequence) : null;
+        List<SequenceDescriptor> listed =
+                schema.sequences().stream()
+                        .filter(each ->
+                                rows.admits("schemaname", each.schema())
+                                        && rows.admits("sequencename", each.name()))
+                        .toList();
+        Predicate<SequenceDescriptor> mayRead =
+                each ->
+                        reader.has(Right.SELECT, Securable.of(each))
+                                || reader.has(Right.USAGE, Securable.of(each));
+        Iterator<SequencePosition> positions =
+                context.positions().apply(listed.stream().filter(mayRead).toList()).iterator();
+        for (SequenceDescriptor sequence : listed) {
+            SequencePosition at = mayRead.test(sequence) ? positions.next() : null;
             rows.row()
                     .set("last_value", at != null && at.called() ? (Long) at.value() : null)
                     .set("schemaname", sequence.schema())

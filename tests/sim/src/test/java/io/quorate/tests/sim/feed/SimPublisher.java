@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// A publisher that is another database of the simulated cluster.
@@ -26,17 +27,29 @@ final class SimPublisher implements Publisher {
     private final Env env;
     private final ReplicationSession session;
     private final BooleanSupplier breaks;
+    private final Consumer<String> beforeQuery;
     private ChangeStream stream;
     private boolean isClosed;
 
     /// @param breaks whether the connection fails at this call
     static void serve(Gateways gateways, BooleanSupplier breaks) {
-        gateways.onEachStart((node, engine) ->
-                engine.startSubscriptions((_, _, _) ->
-                        new SimPublisher(node.env(), gateways.replicate(node), breaks)));
+        serve(gateways, breaks, _ -> {});
     }
 
-    private SimPublisher(Env env, ReplicationSession session, BooleanSupplier breaks) {
+    /// @param beforeQuery gets the text of each query
+    static void serve(Gateways gateways, BooleanSupplier breaks, Consumer<String> beforeQuery) {
+        gateways.onEachStart((node, engine) ->
+                engine.startSubscriptions((_, _, _) ->
+                        new SimPublisher(
+                                node.env(), gateways.replicate(node), breaks, beforeQuery)));
+    }
+
+    private SimPublisher(
+            Env env,
+            ReplicationSession session,
+            BooleanSupplier breaks,
+            Consumer<String> beforeQuery) {
+        this.beforeQuery = beforeQuery;
         this.env = env;
         this.session = session;
         this.breaks = breaks;
@@ -44,6 +57,7 @@ final class SimPublisher implements Publisher {
 
     @Override
     public List<List<String>> query(String sql) {
+        beforeQuery.accept(sql);
         return call(() -> {
             List<List<String>> rows = new ArrayList<>();
             ReplicationSession.Reply reply = session.runCommand(sql);

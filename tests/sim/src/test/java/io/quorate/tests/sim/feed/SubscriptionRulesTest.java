@@ -3,6 +3,7 @@ package io.quorate.tests.sim.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.SimWorld;
 import io.quorate.sql.ddl.subscription.SubscriptionRows;
@@ -23,6 +24,9 @@ class SubscriptionRulesTest {
     private Cluster.Node node;
     private SqlConversation source;
     private SqlConversation target;
+
+    /// Whether the publisher never answers the next query for its sequences.
+    private boolean freezes;
 
     @Test
     void aConflictStopsAtItsTransactionAndCanBeSkipped() {
@@ -173,6 +177,100 @@ class SubscriptionRulesTest {
     }
 
     @Test
+    void aSlowSubscriberKeepsItsConnection() {
+        run(() -> {
+            FeedWorkload.script(
+                    target,
+                    """
+                    CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.5);RETURN new;END'; \
+                    CREATE TRIGGER s BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION slow(); \
+                    ALTER TABLE t ENABLE REPLICA TRIGGER s\
+                    """);
+            target.execute(SUBSCRIBE);
+            awaitApplied(source, target);
+            String sender = "SELECT active_pid FROM pg_replication_slots";
+            String before = text(source, sender);
+            source.execute("INSERT INTO t SELECT generate_series(1, 20)");
+            await(target, "SELECT count(*) = 20 FROM t");
+            assertThat(text(source, sender)).isEqualTo(before);
+        });
+    }
+
+    @Test
+    void aStandbysRowsAreNotAheadOfARestartedSequence() {
+        run(() -> {
+            becomeStandby("CREATE SEQUENCE n OWNED BY t.k");
+            target.execute("ALTER SUBSCRIPTION s DISABLE");
+            FeedWorkload.script(
+                    source,
+                    "TRUNCATE t; TRUNCATE t RESTART IDENTITY; INSERT INTO t SELECT nextval('n') FROM generate_series(1, 50)");
+            target.execute("ALTER SUBSCRIPTION s ENABLE");
+            await(target, "SELECT count(*) = 50 FROM t");
+            assertThat(Long.valueOf(text(target, "SELECT last_value FROM n")))
+                    .isGreaterThanOrEqualTo(50);
+        });
+    }
+
+    @Test
+    void aStandbyFollowsASequenceThatWasSetButNotUsed() {
+        run(() -> {
+            becomeStandby("CREATE SEQUENCE n; CREATE SEQUENCE r; CREATE SEQUENCE unused");
+            FeedWorkload.script(
+                    source,
+                    "SELECT setval('n', 5000, false); ALTER SEQUENCE r RESTART 7000; INSERT INTO t VALUES (1)");
+            await(target, "SELECT count(*) = 1 FROM t");
+            assertThat(
+                            text(
+                                    target,
+                                    "SELECT array_agg(last_value ORDER BY sequencename)::text FROM pg_sequences"))
+                    .isEqualTo("{5000,7000,NULL}");
+        });
+    }
+
+    @Test
+    void manySequencesAreReadInAFewRoundTrips() {
+        run(() -> {
+            becomeStandby(
+                    "DO 'BEGIN FOR i IN 1..400 LOOP EXECUTE ''CREATE SEQUENCE n'' || i;END LOOP;END'");
+            source.execute("SELECT setval(seqrelid::regclass, 5) FROM pg_sequence");
+            await(target, "SELECT last_value = 5 FROM n400");
+            source.execute("SET quorate_migrate.logged_sequences = on");
+            long startNanos = node.env().clock().nanos();
+            assertThat(text(source, "SELECT sum(last_value) FROM pg_sequences")).isEqualTo("2000");
+            assertThat(node.env().clock().nanos() - startNanos).isLessThan(20_000_000L);
+        });
+    }
+
+    @Test
+    void aStandbyLeavesANodeThatDoesNotSendItsSequences() {
+        run(() -> {
+            becomeStandby("CREATE SEQUENCE n");
+            freezes = true;
+            source.execute("INSERT INTO t VALUES (1)");
+            target.execute("SELECT pg_sleep(30)");
+            assertThat(text(target, "SELECT count(*) FROM t")).isEqualTo("0");
+            await(target, "SELECT count(*) = 1 FROM t");
+        });
+    }
+
+    private void freezeIfDue(String query) {
+        if (freezes && query.contains("last_value")) {
+            freezes = false;
+            Cancellation.sleep(node.env(), 3_600_000_000_000L);
+        }
+    }
+
+    /// Runs the script on both sides, and subscribes as a standby.
+    private void becomeStandby(String script) {
+        FeedWorkload.script(source, script);
+        FeedWorkload.script(target, script);
+        target.execute("SET quorate_migrate.maintenance = on");
+        target.execute(SUBSCRIBE);
+        target.execute("ALTER DATABASE standby SET quorate_migrate.standby = 's '");
+        awaitApplied(source, target);
+    }
+
+    @Test
     void anUnsubscribedTableMakesTheSubscriptionIncomplete() {
         run(() -> assertThat(stateAfterPublishingATable()).isEqualTo("incomplete"));
     }
@@ -190,7 +288,7 @@ class SubscriptionRulesTest {
     private void run(Runnable scenario) {
         try (SimWorld world = new SimWorld(1)) {
             gateways = Gateways.withHolds(world, SplitConfig.STANDARD);
-            SimPublisher.serve(gateways, () -> false);
+            SimPublisher.serve(gateways, () -> false, this::freezeIfDue);
             world.run(
                     world.env(),
                     () ->
